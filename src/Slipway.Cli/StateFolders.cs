@@ -3,11 +3,12 @@ using Slipway.Core.Journal;
 
 namespace Slipway.Cli;
 
-/// <summary>Folder for journals, logs and access files of a cluster.</summary>
+/// <summary>Finds the folder for a cluster's journals, logs and access files.</summary>
 internal static class StateFolders
 {
     /// <summary>
-    /// Marks a rehearsal's copy of a user's spec. It has the real cluster's name, and so must not share its state folder.
+    /// Name of the file that marks a rehearsal's copy of a spec. The copy has the real cluster's name, so it must not use the same state
+    /// folder.
     /// </summary>
     public const string PracticeMark = ".practice";
 

@@ -31,7 +31,8 @@ internal sealed class StopSignals : IDisposable
 
     public void Dispose()
     {
-        // A process that was told to stop keeps its handlers to the end: without them the next signal kills it with another exit code.
+        // After a stop signal, keep the handlers until the process exits. Otherwise the next signal would kill it with a different exit
+        // code.
         if (Volatile.Read(ref _count) == 0)
         {
             _registrations.ForEach(registration => registration.Dispose());
@@ -43,7 +44,7 @@ internal sealed class StopSignals : IDisposable
 
     private void Stop(PosixSignalContext signal)
     {
-        // A daemon takes SIGHUP as an order to reload. Its handler is newer, so it ran first.
+        // A daemon handles SIGHUP as a reload request. Its handler was registered later, so it has already run.
         if (signal is { Signal: PosixSignal.SIGHUP, Cancel: true })
         {
             return;

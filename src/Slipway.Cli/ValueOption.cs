@@ -5,8 +5,8 @@ namespace Slipway.Cli;
 /// <summary>Options whose value is checked while the command line is parsed.</summary>
 internal static class ValueOption
 {
-    /// <param name="parse">Returns null for a text that is no value.</param>
-    /// <param name="error">The message about such a text.</param>
+    /// <param name="parse">Returns null if the text is not a valid value.</param>
+    /// <param name="error">Returns the error message for invalid text.</param>
     public static Option<T> Parsed<T>(string name, string shape, string description, Func<string, T> parse, Func<string, string> error) =>
         new(name)
         {

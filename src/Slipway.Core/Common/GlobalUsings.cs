@@ -1,4 +1,4 @@
-// The namespaces that Core uses most. LayersTests checks dependencies in the compiled code, so these open no layer to another.
+// The namespaces that Core uses most. LayersTests checks dependencies in the compiled code, so these usings do not weaken the layering.
 global using Slipway.Core.Failures;
 global using Slipway.Core.Observing;
 global using Slipway.Core.Observing.Effects;

@@ -7,7 +7,9 @@ internal sealed class AddedProfiles
 
     private readonly string? _requested;
 
-    /// <summary>The client to tune the workers for; null if the request names a profile of the spec, or no client.</summary>
+    /// <summary>
+    /// The client to tune the workers for; null if no client was requested, or if the requested name is a profile in the spec.
+    /// </summary>
     private readonly ValidatorClient? _client;
 
     /// <summary>The profiles of the spec that suit a worker's hardware, best first.</summary>
@@ -35,7 +37,7 @@ internal sealed class AddedProfiles
         }
     }
 
-    /// <summary>The key <c>profiles</c> with the entries that the spec lacks; null if the spec needs none.</summary>
+    /// <summary>Returns the <c>profiles</c> key with the entries that the spec lacks; null if none are missing.</summary>
     public string? WriteMissing()
     {
         if (_drafted.Count == 0)
@@ -83,7 +85,9 @@ internal sealed class AddedProfiles
 
     private ProfileSpec? FindReusable(DraftNode node) => _fitting.GetValueOrDefault(node)?.Find(profile => profile.Client == _client);
 
-    /// <summary>Prefers the profiles with the proposed NIC settings, and then the profiles that other nodes use.</summary>
+    /// <summary>
+    /// Lists the profiles that fit the node. Profiles with the proposed NIC settings come first, then profiles that other nodes use.
+    /// </summary>
     private List<ProfileSpec> ListFitting(DraftNode node, DraftProfile proposed) =>
         [
             .. _spec
@@ -96,8 +100,8 @@ internal sealed class AddedProfiles
         ];
 
     /// <summary>
-    /// True if the layout assigns the whole machine, or the whole NUMA node that it names, and divides no core. The sizes of the sets need
-    /// not be the proposed ones, because the operator may have changed them.
+    /// True if the layout covers the whole machine, or the whole NUMA node that it names, and the workload gets whole cores. The CPU sets
+    /// may differ in size from the proposal, because the operator may have changed them.
     /// </summary>
     private static bool FitsCpus(CpuLayoutSpec layout, DraftNode node, ProfileProposal proposal)
     {

@@ -20,7 +20,7 @@ internal sealed record DraftChoices
 
     public IReadOnlyList<string>? OperatorCidrs { get; init; }
 
-    /// <summary>Writes the choices into a draft. With a validator, only its own nodes get the profile.</summary>
+    /// <summary>Applies the choices to a draft. If the draft has a validator, only the validator's nodes get the profile.</summary>
     public SpecDraft ApplyTo(SpecDraft draft)
     {
         var tuned = Validator is null

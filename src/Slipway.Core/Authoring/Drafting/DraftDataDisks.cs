@@ -7,7 +7,7 @@ internal static class DraftDataDisks
 {
     private const ulong MinBytes = 250_000_000_000;
 
-    /// <summary>In the order in which they get the largest disks.</summary>
+    /// <summary>The volumes in order of priority: the first gets the largest disk.</summary>
     private static readonly string[] s_volumes = ["ledger", "accounts", "snapshots"];
 
     /// <summary>Gives each volume the disk that already holds it, or else an empty disk. Talos does not overwrite other data.</summary>
@@ -34,7 +34,10 @@ internal static class DraftDataDisks
         return assigned;
     }
 
-    /// <summary>Finds disks for the node's volumes whose disks a new machine lacks. Leaves out a volume for which none remains.</summary>
+    /// <summary>
+    /// Chooses disks on a replacement machine for the volumes whose configured disks are missing. Skips a volume if no suitable disk is
+    /// left.
+    /// </summary>
     public static IEnumerable<(string Volume, DiskObservation Disk)> Reassign(NodeSpec node, NodeObservation seen, MachineMarks marks)
     {
         var named = node.Disks.ToDictionary(volume => volume.Key, volume => InstallDisk.Find(volume.Value, seen.Disks));
@@ -50,7 +53,9 @@ internal static class DraftDataDisks
         }
     }
 
-    /// <summary>Finds the disks that would be suitable after a wipe. A running node may be using its data, so it has none.</summary>
+    /// <summary>
+    /// Finds the disks that would be suitable after a wipe. Returns none for a running node, which may be using the data.
+    /// </summary>
     public static List<DiskObservation> FindUsed(NodeObservation seen, MachineMarks marks) =>
         seen.IsBlank ? [.. FindCandidates(seen, marks).Where(disk => !IsEmpty(disk, seen)).Take(s_volumes.Length)] : [];
 

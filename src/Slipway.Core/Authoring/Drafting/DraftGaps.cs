@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Finds what keeps a draft with the filter, a profile or a validator from running without an edit.</summary>
+/// <summary>Finds the problems that prevent a draft with the XDP filter, a profile or a validator from being deployed unedited.</summary>
 internal static class DraftGaps
 {
     public static IEnumerable<Diagnostic> Find(SpecDraft draft)

@@ -9,13 +9,15 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>The key 'talos' of a drafted node: what its installer needs for the hardware, and keeps of the image that it booted.</summary>
+/// <summary>
+/// The 'talos' key of a drafted node: the installer settings that the hardware needs or that are copied from the booted image.
+/// </summary>
 internal sealed record DraftImage
 {
-    /// <summary>These arguments bring a blank machine onto the network, or get it a config. The spec takes their place.</summary>
+    /// <summary>Kernel arguments that only give a blank machine its network or its config. The spec replaces them.</summary>
     private static readonly string[] s_onlyForBooting = ["ip", "bond", "vlan", "talos.config", "talos.halt_if_installed", "siderolink.api"];
 
-    /// <summary>The parts of the booted image that a spec cannot ask an image factory for.</summary>
+    /// <summary>The parts of the booted image that a spec cannot request from an image factory.</summary>
     public IReadOnlyList<string> Lost { get; private init; } = [];
 
     private ReleaseVersion? Version { get; init; }
@@ -32,14 +34,16 @@ internal sealed record DraftImage
     {
         var boot = node.Detail.BootedImage ?? new BootObservation();
         var firmware = node.Observation.Links.SelectMany(link => NicDriver.Find(link.Driver)?.Extensions ?? []).ToList();
-        // Slipway adds the filter itself. A machine names no vendors, but an image factory has only official extensions.
+        // Slipway adds the XDP filter extension itself. A machine reports extensions without their vendor, but an image factory serves only
+        // official extensions.
         var names = boot.Extensions.Select(extension => extension.Name).Where(name => name != FilterExtension.Name).ToList();
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];
 
-        // A boot loader's line can look like the firmware's arguments, and repeating one of those does no harm.
+        // A boot loader's command line can be mistaken for the firmware's arguments. Keep both, because repeating a firmware argument is
+        // harmless.
         var added = ImageLosses.FindAddedArguments(boot with { FirmwareArguments = [] }).ToList();
-        // The spec names the NICs as they are called now, also when a boot loader's line chose those names.
+        // The spec uses the current NIC names, so keep net.ifnames even if it came from the boot loader.
         var naming = added.Where(word => word.StartsWith("net.ifnames=", StringComparison.Ordinal));
         var hasUnreadSchematic = boot is { SchematicId: not null, Schematic: null } && boot.SchematicId != Schematic.Empty.Id;
         var ofImage = hasUnreadSchematic ? added : boot.Schematic?.KernelArguments ?? [];
@@ -74,7 +78,8 @@ internal sealed record DraftImage
     }
 
     /// <summary>
-    /// Keeps only what a node of an existing spec has too. That spec may name an installer, which anything more would describe wrongly.
+    /// Keeps only the settings that a node of the existing spec also has. The spec may name a fixed installer image, which additional
+    /// settings would not match.
     /// </summary>
     public DraftImage LimitTo(IReadOnlyCollection<NodeSpec> others) =>
         new()
@@ -85,7 +90,7 @@ internal sealed record DraftImage
             SecureBoot = SecureBoot && others.Any(other => other.SecureBoot == true),
         };
 
-    /// <summary>Names the parts of this image that another one lacks.</summary>
+    /// <summary>Lists the parts of this image that <paramref name="other"/> lacks.</summary>
     public List<string> ListBeyond(DraftImage other) =>
         [
             .. Platform == other.Platform ? [] : new[] { $"the platform {Platform}" },
@@ -102,7 +107,10 @@ internal sealed record DraftImage
         }
     }
 
-    /// <summary>A wiped node still runs the image of its former profile, whose arguments follow from the new one.</summary>
+    /// <summary>
+    /// True if the installed node should keep this kernel argument. Profile arguments are dropped: a wiped node still runs the image of its
+    /// previous profile, and the new profile generates its own.
+    /// </summary>
     private static bool IsForInstalledSystem(string word) =>
         !s_onlyForBooting.Any(name =>
             word.StartsWith($"{name}=", StringComparison.Ordinal) || word.StartsWith($"{name}.", StringComparison.Ordinal)
@@ -111,7 +119,7 @@ internal sealed record DraftImage
         && !ProfileRules.IsMandatory(word)
         && ProfileRules.FindSection(word) is null;
 
-    /// <summary>The spec goes into git, so it gets no argument that may hold a secret.</summary>
+    /// <summary>True if the kernel argument is valid and cannot contain a secret. The spec is committed to git.</summary>
     public static bool CanBeWritten(string word) => LayoutFormats.KernelArgument.IsValid(word) && KernelArgumentText.Mask(word) == word;
 
     private IEnumerable<string> ListKeys()

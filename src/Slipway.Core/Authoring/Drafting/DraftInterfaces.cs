@@ -8,7 +8,7 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>Writes a drafted node's interface and privateInterface as the machine has them now.</summary>
 internal static class DraftInterfaces
 {
-    /// <param name="explain">True at the first node of a file that explains its keys.</param>
+    /// <param name="explain">True to write a comment that explains each key, which is done only for the first node of a file.</param>
     public static void Write(DraftLines lines, DraftNetwork machine, bool explain)
     {
         if (machine.Main is not { } main)
@@ -83,7 +83,7 @@ internal static class DraftInterfaces
         lines.Text(6, "name", lower.Name);
         if (isMain && machine.IsPrivate)
         {
-            // network.mtu is that of the private network.
+            // network.mtu applies to the private network, so the public interface needs its own MTU.
             var mtu = Math.Max(lower.Mtu, machine.FindLeastMtu(lower.Name));
             lines.Append(6, string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, NetworkSpec.MinMtu, NetworkSpec.MaxMtu)}"));
         }
@@ -148,7 +148,7 @@ internal static class DraftInterfaces
             lines.Text(indent, Key(route), $"{route.Gateway}");
         }
 
-        // Beside a single address, the route to the gateway follows from the gateway.
+        // With a /32 or /128 address, the host route to the gateway is derived from the gateway setting, so omit that route.
         var routes = link
             .Routes.Where(route => !route.IsDefault && HasFamily(route))
             .Where(route =>

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>The links that a draft names for one machine.</summary>
-/// <param name="Main">Null when the machine does not tell: a wrong link would cut the node off.</param>
+/// <param name="Main">The main link; null if the machine's facts do not identify it. A wrong guess would disconnect the node.</param>
 /// <param name="Second">A further link with an address, if any.</param>
 internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLink? Second)
 {
@@ -20,7 +20,7 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
     private bool HasLowerAddressElsewhere { get; init; }
 
     /// <summary>Uses the second network only when all machines reach each other on it.</summary>
-    /// <param name="others">Nodes that the spec has already: new ones follow them.</param>
+    /// <param name="others">The nodes already in the spec. New nodes use a private network only if one of these does.</param>
     public static IReadOnlyList<DraftNetwork> Choose(IReadOnlyList<DraftNode> nodes, IReadOnlyCollection<NodeSpec> others)
     {
         var found = nodes.Select(Find).ToList();
@@ -34,14 +34,16 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         return [.. found.Select(machine => isShared ? MakePrivate(machine) : machine)];
     }
 
-    /// <summary>Takes the MTU that was asked for. Without one, only the smallest of the cluster's links is known to work.</summary>
+    /// <summary>Returns the requested MTU, or else the smallest MTU of the cluster links, which is the only value known to work.</summary>
     public static int ChooseMtu(IEnumerable<DraftNetwork> machines) =>
         Math.Clamp(machines.Min(machine => machine.Node.WantedMtu ?? machine.Cluster?.Mtu) ?? 1500, NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
 
-    /// <summary>The address on a link that the cluster would use: IPv4, as the draft's pods have.</summary>
+    /// <summary>Returns the link's first IPv4 address. The cluster uses IPv4 because a draft's pod network is IPv4.</summary>
     public static Cidr? Ipv4(NetworkLink? link) => link?.Addresses.FirstOrDefault(own => !own.IsIpv6);
 
-    /// <summary>The addresses that the boot image or the hoster's platform set, and that no lease or router gave.</summary>
+    /// <summary>
+    /// Returns the addresses set by the boot image or the hosting provider's platform, not by DHCP or router advertisements.
+    /// </summary>
     public IReadOnlyList<Cidr> StaticAddresses(NetworkLink link)
     {
         var own = link.Addresses.Where(address => Node.Detail.StaticAddresses.Contains($"{address}")).ToList();
@@ -49,7 +51,9 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         return Ipv4(link) is { } first && !own.Contains(first) ? [] : own;
     }
 
-    /// <summary>The MTU that a link needs to carry the private VLAN at the MTU that was asked for; 0 if it carries none.</summary>
+    /// <summary>
+    /// Returns the MTU that a link needs to carry the private VLAN at the requested MTU; 0 if the VLAN is not on this link.
+    /// </summary>
     public int FindLeastMtu(string link) => IsPrivate && Second!.Lower.Contains(link) ? Node.WantedMtu ?? 0 : 0;
 
     public LinkObservation? Seen(string name) => Node.Observation.Links.FirstOrDefault(link => link.Name == name);
@@ -70,7 +74,10 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         };
     }
 
-    /// <summary>A machine may be reached on its private link, through a bastion. Its interface is still the public one.</summary>
+    /// <summary>
+    /// Assigns the main and the private link. If the machine was reached on its private link, through a bastion, the public link still
+    /// becomes the main interface.
+    /// </summary>
     private static DraftNetwork MakePrivate(DraftNetwork machine) =>
         IsPublic(machine.Second!) && !IsPublic(machine.Main!)
             ? machine with

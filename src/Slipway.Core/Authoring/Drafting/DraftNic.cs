@@ -2,12 +2,14 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Says what a profile may ask of the NICs beneath a machine's interface.</summary>
-/// <param name="MostQueues">Null when a blank machine does not tell, or the driver would refuse a number.</param>
-/// <param name="XdpRefusal">Why a driver would refuse the packet filter; null when none is known to.</param>
+/// <summary>The limits that a profile must respect for the NICs under a machine's interface.</summary>
+/// <param name="MostQueues">
+/// The maximum queue count; null if a blank machine does not report it, or if the driver would reject a change.
+/// </param>
+/// <param name="XdpRefusal">Why a driver would reject the XDP filter; null if no driver is known to reject it.</param>
 internal sealed record DraftNic(string Description, int? MostQueues, string? XdpRefusal)
 {
-    /// <summary>The CPU of a queue's interrupt cannot keep many more than this busy.</summary>
+    /// <summary>The CPU that handles a queue's interrupt cannot feed many more CPUs than this through RPS.</summary>
     private const int MaxRpsCpus = 4;
 
     /// <param name="mtu">The MTU that the draft gives the interface.</param>
@@ -21,7 +23,7 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
         var nics = FindNics(machine, machine.Main);
         var drivers = nics.Select(nic => NicDriver.Find(nic.Driver)).OfType<NicDriver>().ToList();
 
-        // In safe mode, as on a blank machine, a NIC reports one queue however many it has.
+        // In safe mode, as on a blank machine, a NIC reports one queue regardless of how many it has.
         var keepsQueues = drivers.Exists(driver => driver is { QueuesLockedBy: not null } or { Otherwise: WithoutFirmware.SafeMode });
         var most = keepsQueues ? 0 : nics.Select(nic => machine.Node.Queues.GetValueOrDefault(nic.Name)).DefaultIfEmpty().Min();
         var names = string.Join(" and ", nics.Select(nic => $"{nic.Name}, {nic.Driver ?? "driver unknown"}"));
@@ -30,14 +32,14 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
         return most > 0 ? new($"{names}, up to {most} queues", most, refusal) : new(names, null, refusal);
     }
 
-    /// <summary>Chooses CPUs for the packets of a link that has one receive queue; null for any other link.</summary>
+    /// <summary>Chooses the RPS CPUs for a link with a single receive queue; null for any other link.</summary>
     public static CpuSet? ChooseRpsCpus(DraftNetwork machine, NetworkLink link)
     {
         return machine.Node.Observation.Threads is > 1 and { } threads && FindNics(machine, link).Exists(HasOneQueue)
             ? new CpuSet(Enumerable.Range(0, Math.Min(threads, MaxRpsCpus)))
             : null;
 
-        // Drivers that know only one queue, such as e1000 and r8169, report no channels at all.
+        // Single-queue drivers, such as e1000 and r8169, report no channels at all.
         bool HasOneQueue(LinkObservation nic) =>
             NicDriver.Find(nic.Driver)?.Otherwise != WithoutFirmware.SafeMode
             && machine.Node.Detail.Ethernets.FirstOrDefault(status => status.Link == nic.Name)?.Channels is { } channels

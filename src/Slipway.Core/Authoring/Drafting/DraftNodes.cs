@@ -8,14 +8,14 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>The nodes of a drafted spec.</summary>
 internal static class DraftNodes
 {
-    /// <summary>No machine has this device, so no run overwrites a disk that nobody chose.</summary>
+    /// <summary>Placeholder device that exists on no machine, so a run cannot overwrite a disk that the operator did not choose.</summary>
     private const string UnknownDisk = $"/dev/{Placeholders.Disk}";
 
     /// <param name="profiles">The profile proposed for each node.</param>
-    /// <param name="others">Nodes that the spec has already.</param>
+    /// <param name="others">The nodes already in the spec.</param>
     /// <param name="chooseProfile">Returns the profile of a node, or null for none. It takes precedence over the proposal.</param>
-    /// <param name="explain">False in a file that explains its keys already, or that does not.</param>
-    /// <param name="validators">These nodes get their proposed data disks as settings.</param>
+    /// <param name="explain">True to write comments that explain the keys; false when adding nodes to an existing file.</param>
+    /// <param name="validators">The nodes whose proposed data disks are written as settings instead of comments.</param>
     public static void Write(
         DraftLines lines,
         IReadOnlyList<DraftNode> nodes,
@@ -122,7 +122,7 @@ internal static class DraftNodes
     {
         if (node.Client is { } client)
         {
-            // A client's built-in profile divides no CPUs, so it fits any machine.
+            // A client's built-in profile reserves no CPUs, so it fits any machine.
             lines.Text(4, "profile", proposed?.Name ?? client.Text());
         }
         else if (proposed is not null)
@@ -139,7 +139,7 @@ internal static class DraftNodes
         }
     }
 
-    /// <summary>The link on which the machine was reached; null when none can be named.</summary>
+    /// <summary>Returns the link on which the machine was reached; null if the link is unknown or its name is invalid.</summary>
     public static LinkObservation? LinkOf(DraftNode node) =>
         MainLink.Choose(node.Observation.Links, node.Address) is { } link && NameFormats.LinkName.IsValid(link.Name) ? link : null;
 
@@ -152,7 +152,7 @@ internal static class DraftNodes
         }
     }
 
-    /// <summary>Explains a key at the first node only: at the five-hundredth it would be noise.</summary>
+    /// <summary>Writes a comment that explains a key, for the first node only, to avoid repetition.</summary>
     private static void Explain(DraftLines lines, bool isFirst, string key)
     {
         if (isFirst)
@@ -177,7 +177,10 @@ internal static class DraftNodes
     public static List<((string Key, string Value) Mark, string Volume)> ProposeDataDisks(DraftNode node, MachineMarks marks) =>
         [.. DraftDataDisks.Assign(node.Observation, marks).Select(volume => (marks.Find(volume.Value)!.Value, volume.Key))];
 
-    /// <summary>Writes the disks of other workers as comments: only an operator knows what they are for.</summary>
+    /// <summary>
+    /// Writes a worker's proposed data disks. Unless the worker runs the validator, they are commented out, because only the operator knows
+    /// their purpose.
+    /// </summary>
     private static void WriteDataDisks(DraftLines lines, DraftNode node, MachineMarks marks, bool isValidator)
     {
         if (node.Role != NodeRole.Worker)
@@ -207,12 +210,12 @@ internal static class DraftNodes
         }
     }
 
-    /// <summary>Gives every node of a draft a name that no other has.</summary>
+    /// <summary>Chooses a unique name for every node of a draft.</summary>
     public static IReadOnlyList<string> ChooseNames(IReadOnlyList<DraftNode> nodes)
     {
         var wanted = nodes.Select(node => node.Observation.Name).ToList();
         var taken = new HashSet<string>(StringComparer.Ordinal);
-        // An address would do as a DNS label only without dots; nobody wants 10-0-0-11 as a name.
+        // Reject names that start with a digit, so that an address such as 10-0-0-11 does not become a node name.
         var names = wanted
             .Select(name => NameFormats.DnsLabel.IsValid(name) && char.IsAsciiLetter(name[0]) && taken.Add(name) ? name : null)
             .ToList();

@@ -9,11 +9,12 @@ namespace Slipway.Core.Spec.Drafting;
 public static class DraftOperators
 {
     /// <summary>
-    /// A private address gives its whole network, because leases change. A public one stands alone: its neighbours are strangers.
-    /// IPv6 keeps its /64, in which a computer changes its address daily (RFC 8981).
+    /// Returns the CIDR to allow. A private address expands to its whole network, because DHCP leases change. A public IPv4 address is used
+    /// alone, because its neighbours are untrusted. An IPv6 address expands to its /64, within which a computer changes its address daily
+    /// (RFC 8981).
     /// </summary>
-    /// <param name="prefix">Of the source's own network; null when it is unknown.</param>
-    /// <returns>Null when NAT lies between the two, so that the machine sees another address.</returns>
+    /// <param name="prefix">The prefix length of the source's network; null if unknown.</param>
+    /// <returns>Null if there is NAT between the source and the machine, so that the machine sees a different address.</returns>
     public static string? Choose(IPAddress source, int? prefix, IPAddress machine)
     {
         var host = Cidr.Host(source);
@@ -26,7 +27,7 @@ public static class DraftOperators
         return $"{(own.IsPrivate || !own.IsGlobal || (own.IsIpv6 && own.Prefix >= 64) ? own : host)}";
     }
 
-    /// <summary>Null when the text is no network.</summary>
+    /// <summary>Normalizes a CIDR or IP address to a network; null if the text is neither.</summary>
     public static string? Parse(string text) =>
         Cidr.TryParse(text, out var cidr) ? $"{cidr.Network}"
         : IpText.TryParse(text, out var address) ? $"{Cidr.Host(address)}"

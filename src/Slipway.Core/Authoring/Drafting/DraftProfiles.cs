@@ -6,12 +6,12 @@ namespace Slipway.Core.Spec.Drafting;
 internal sealed record DraftProfile(string Name, ProfileProposal Proposal, DraftNic Nic);
 
 /// <summary>
-/// Proposes a profile for each kind of worker that was seen. A layout changes kernel arguments and kubelet, so a node has it only when
-/// the operator has asked for one, or has removed the '#' before the node's 'profile'.
+/// Proposes a profile for each kind of worker hardware. A CPU layout changes kernel arguments and the kubelet config, so a node gets one
+/// only if the operator requests it or uncomments the node's 'profile' line.
 /// </summary>
 internal static class DraftProfiles
 {
-    /// <summary>The name of the profile that is proposed for each worker.</summary>
+    /// <summary>Returns the proposed profile of each worker.</summary>
     /// <param name="spec">The spec that the nodes are added to; null for a new spec.</param>
     public static IReadOnlyDictionary<DraftNode, DraftProfile> Propose(IReadOnlyList<DraftNode> nodes, ClusterSpec? spec = null)
     {
@@ -42,7 +42,7 @@ internal static class DraftProfiles
         return proposed;
     }
 
-    /// <param name="asComment">True for a text that is added to a spec, which may have these profiles already.</param>
+    /// <param name="asComment">True to comment out the profiles, for text that is added to a spec that may already have them.</param>
     public static void Write(DraftLines lines, IReadOnlyDictionary<DraftNode, DraftProfile> proposed, bool asComment)
     {
         if (proposed.Count == 0)
@@ -65,7 +65,7 @@ internal static class DraftProfiles
     }
 
     /// <summary>Writes the key <c>profiles</c>.</summary>
-    /// <param name="client">Null for the client of each profile's nodes.</param>
+    /// <param name="client">The client to write; null to use the client of each profile's nodes.</param>
     public static void WriteEntries(
         DraftLines lines,
         IReadOnlyDictionary<DraftNode, DraftProfile> proposed,

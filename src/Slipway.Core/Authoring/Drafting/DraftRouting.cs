@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Chooses tunnel, NAT and load balancing by the networks that the machines report.</summary>
+/// <summary>Chooses the tunnel, masquerading and load balancer modes from the networks that the machines report.</summary>
 internal static class DraftRouting
 {
     public static void WriteTunnel(DraftLines lines, IReadOnlyList<DraftNode> nodes)

@@ -4,10 +4,10 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>This is the validator of a draft that is to run without an edit.</summary>
+/// <summary>The validator of a draft that must be deployable unedited.</summary>
 internal sealed record DraftValidator(string Image, PublicCluster Cluster, string VoteAccount, IReadOnlyList<string> Arguments)
 {
-    /// <summary>Chooses the first holder and its spare.</summary>
+    /// <summary>Chooses two workers: the first holder of the staked identity, and its spare.</summary>
     public static IReadOnlyList<DraftNode> ChooseNodes(IReadOnlyList<DraftNode> nodes) =>
         [.. nodes.Where(node => node.Role == NodeRole.Worker).Take(2)];
 
@@ -25,7 +25,7 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
         lines.Append(4, $"nodes: [{string.Join(", ", names.Select(YamlScalars.Write))}]");
         WriteRpcService(lines, chosen);
 
-        // Somebody who names known validators has chosen whom to trust.
+        // Omit the default known validators if the operator's arguments already list some.
         WriteList(
             "knownValidators",
             AgaveOption.Parse(Arguments).Any(option => option.Name == "--known-validator") ? [] : Cluster.KnownValidators

@@ -1,15 +1,23 @@
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>The versions of a new cluster, by the table: the newest lines that fit together, each at its newest known patch.</summary>
+/// <summary>
+/// Chooses the versions of a new cluster from the version table: the newest compatible minor versions, each at its newest known patch
+/// release.
+/// </summary>
 internal static class DraftVersions
 {
     private static VersionTable Table => VersionTable.Known;
 
-    /// <summary>The line stays that of the machines, because a blank machine must understand the config that it gets.</summary>
+    /// <summary>
+    /// Returns the newest known patch release of the machines' Talos minor version. The minor version is kept because a blank machine must
+    /// understand the config that it receives.
+    /// </summary>
     public static ReleaseVersion ChooseTalos(ReleaseVersion runs) =>
         Table.Talos.Find(runs)?.Newest is { } newest && newest > runs ? newest : runs;
 
-    /// <summary>Gives a machine of an older line a version of its own, if that line can be a part of the cluster.</summary>
+    /// <summary>
+    /// Sets a per-node Talos version for a machine on an older minor version, if that version supports the cluster's Kubernetes.
+    /// </summary>
     public static DraftNode KeepLine(DraftNode node, ReleaseVersion talos, ReleaseVersion kubernetes) =>
         node.Observation.Talos is { } runs
         && runs < talos
@@ -21,7 +29,7 @@ internal static class DraftVersions
             }
             : node;
 
-    /// <summary>The newest that this Talos takes, and if possible one that a Cilium was tested with.</summary>
+    /// <summary>Returns the newest Kubernetes version that this Talos supports, preferring versions that Cilium was tested with.</summary>
     public static ReleaseVersion ChooseKubernetes(ReleaseVersion talos)
     {
         var taken = Table.Kubernetes.Lines.Select(line => line.Newest!).Where(TalosRelease.Assume(talos).Supports).ToList();
@@ -30,7 +38,10 @@ internal static class DraftVersions
             ?? Table.Kubernetes.Last.Newest!;
     }
 
-    /// <summary>The newest that this Cilium was tested with. If Talos takes none of those, the nearest that it takes.</summary>
+    /// <summary>
+    /// Returns the newest Kubernetes version that this Cilium was tested with. If Talos supports no tested version, returns the nearest
+    /// supported version.
+    /// </summary>
     public static ReleaseVersion ChooseKubernetes(IReadOnlyList<ReleaseVersion> talos, ReleaseVersion cilium)
     {
         var all = Table.Kubernetes.Lines.Select(line => line.Newest!).ToList();
@@ -47,7 +58,7 @@ internal static class DraftVersions
         return (tested ?? working.LastOrDefault() ?? Table.Cilium.Last).Newest!;
     }
 
-    /// <summary>Finds a report that the two versions fail together, whatever their settings.</summary>
+    /// <summary>Finds a known failure of this Talos and Cilium combination that occurs regardless of settings.</summary>
     public static KnownFailure? FindFailure(ReleaseVersion talos, ReleaseVersion cilium) =>
         Table.FindFailures(talos, cilium).FirstOrDefault(failure => failure.When is null);
 

@@ -4,10 +4,12 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Makes the endpoint of a draft its virtual IP, where that can work.</summary>
+/// <summary>Uses the address of a draft's endpoint as the virtual IP, where possible.</summary>
 internal static class DraftVirtualIp
 {
-    /// <summary>The endpoint's address, if nobody has it and all control planes have a drafted link in its network; else null.</summary>
+    /// <summary>
+    /// Returns the endpoint's address if it is unused and every control plane has a drafted link in its subnet; otherwise null.
+    /// </summary>
     public static IPAddress? Choose(SpecDraft draft)
     {
         if (

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Tells which marks only one machine has.</summary>
-/// <param name="machines">The marks of each machine; nulls are none.</param>
+/// <summary>Finds out which hardware identifiers are unique to one machine.</summary>
+/// <param name="machines">The identifiers of each machine; null entries are ignored.</param>
 internal sealed class IdentityMarks(IEnumerable<IEnumerable<string?>> machines)
 {
     private readonly Dictionary<string, int> _counts = machines

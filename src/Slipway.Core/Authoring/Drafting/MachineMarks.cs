@@ -5,10 +5,10 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>
-/// Marks by which a spec names machines and their disks. Boards without a serial number of their own answer alike ("Default string"): what
-/// two machines say names neither.
+/// Chooses the hardware identifiers by which a spec selects machines and disks. Values that several machines share are skipped, such as the
+/// "Default string" of boards without a serial number.
 /// </summary>
-/// <param name="others">Nodes that the spec has already.</param>
+/// <param name="others">The nodes already in the spec.</param>
 internal sealed class MachineMarks(IReadOnlyCollection<NodeObservation> machines, IReadOnlyCollection<NodeSpec> others)
 {
     private readonly IdentityMarks _machines = new([
@@ -23,7 +23,7 @@ internal sealed class MachineMarks(IReadOnlyCollection<NodeObservation> machines
 
     private readonly IdentityMarks _fingerprints = new(machines.Select(seen => new[] { seen.Fingerprint }));
 
-    /// <summary>The keys of the node's <c>identity</c>; none for a machine that only its address names.</summary>
+    /// <summary>Returns the keys of the node's <c>identity</c>; empty if the machine has no unique identifier.</summary>
     public IReadOnlyList<(string Key, string Value)> Identify(NodeObservation seen, string address)
     {
         var link = MainLink.Choose(seen.Links, address);
@@ -43,7 +43,7 @@ internal sealed class MachineMarks(IReadOnlyCollection<NodeObservation> machines
         ];
     }
 
-    /// <summary>The key and value that name a disk and no other; null when there is none.</summary>
+    /// <summary>Returns the key and value that uniquely identify a disk; null if there are none.</summary>
     public (string Key, string Value)? Find(DiskObservation disk) =>
         Usable(disk.Serial, MiscFormats.Mark, _disks) is { } serial ? ("serial", serial)
         : Usable(disk.Wwid, MiscFormats.Mark, _disks) is { } wwid ? ("wwid", wwid)

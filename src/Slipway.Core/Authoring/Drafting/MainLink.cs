@@ -5,7 +5,10 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>Finds the link that carries a node's address.</summary>
 internal static class MainLink
 {
-    /// <summary>The link with the address, else the only one that is up, else none: a wrong link would cut the node off.</summary>
+    /// <summary>
+    /// Returns the link with the address, or else the only link that is up. Otherwise returns null, because a wrong guess would disconnect
+    /// the node.
+    /// </summary>
     public static LinkObservation? Choose(IReadOnlyList<LinkObservation> links, string address)
     {
         var wanted = IpText.Canonical(address);

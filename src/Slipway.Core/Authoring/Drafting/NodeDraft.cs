@@ -12,7 +12,7 @@ public static class NodeDraft
 {
     /// <summary>The nodes as items of the list <c>nodes</c>, with the dash in column 3.</summary>
     /// <param name="spec">The spec that the nodes are added to.</param>
-    /// <param name="profile">Null for none.</param>
+    /// <param name="profile">The name of the nodes' profile; null for no profile.</param>
     public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile) =>
         WriteWithProfiles(spec, nodes, _ => profile);
 

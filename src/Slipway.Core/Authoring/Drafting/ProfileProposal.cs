@@ -3,25 +3,27 @@ using System.Globalization;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>
-/// How the CPUs of a machine could be divided for one validator: whole cores, the first for the kernel and the
-/// system, the next for the NIC, the rest for the validator. Linux on x86 numbers one CPU of each core first and then their
-/// siblings in the same order, so core i has the CPUs i and i + cores.
+/// A proposed CPU layout for one validator. It assigns whole cores: the first to the kernel and the system, the next to the NIC, and the
+/// rest to the validator. Linux on x86 numbers one CPU of each core first and then their siblings in the same order, so core i has the CPUs
+/// i and i + cores.
 /// </summary>
-/// <param name="NumaNode">Null for a proposal that takes the whole machine.</param>
+/// <param name="NumaNode">The NUMA node to use; null if the proposal uses the whole machine.</param>
 /// <param name="Queues">Queue count of the NIC; null leaves it to the driver.</param>
 internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuSet Workload, int? NumaNode, int? Queues)
 {
-    /// <summary>Below this a machine has too little to divide.</summary>
+    /// <summary>The minimum number of cores for a CPU layout.</summary>
     public const int MinCores = 4;
 
     private string? XdpRefusal { get; init; }
 
-    /// <summary>Machines that differ in this get profiles of their own, since their NICs may be near other CPUs.</summary>
+    /// <summary>
+    /// Machines with different NUMA node counts get separate profiles, because their NICs may be local to different CPUs.
+    /// </summary>
     public int NumaNodeCount { get; private init; }
 
     private int ValidatorThreads => ValidatorCpus.Count(Workload, wholeCores: false);
 
-    /// <summary>Null for a machine that does not report its CPUs, or has too few.</summary>
+    /// <summary>Proposes a layout; null if the machine does not report its CPUs or has too few.</summary>
     public static ProfileProposal? Suggest(DraftNode node, DraftNic nic)
     {
         if (node.Observation.Threads is not { } threads || node.Observation.Cores is not { } cores)
@@ -43,7 +45,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             return null;
         }
 
-        // Two NUMA nodes are mostly two sockets with a slow link between them. More are parts of a socket, each with little of the memory.
+        // Two NUMA nodes usually mean two sockets with a slow interconnect. More nodes are subdivisions of a socket, each with little
+        // memory.
         if (node.NumaNodes.Count == 2 && Divide(firstNode, share: 2) is { ValidatorThreads: >= ValidatorHardware.MinThreads } socket)
         {
             return socket with { NumaNode = 0 };
@@ -59,7 +62,7 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             var network = CpusOf(usable.Skip(share).Take(share));
             if (network.Count == 1)
             {
-                // One CPU must not take all packets, so both share both tasks.
+                // A single CPU must not process all packets, so housekeeping and the network share their two CPUs.
                 network = housekeeping.Union(network);
                 housekeeping = network;
             }
@@ -111,7 +114,7 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         }
     }
 
-    /// <returns>Null if the client needs none, or if they may take more than half of the memory. 'validate' then warns.</returns>
+    /// <returns>Null if the client needs no huge pages, or if they could use more than half of the memory. 'validate' then warns.</returns>
     private HugePagesSpec? ProposeHugePages(ValidatorClient client, long? memoryMib)
     {
         if (ClientBuild.ForClient(client).HugePages is not { } needed)

@@ -13,14 +13,14 @@ public sealed record SpecDraft
     /// <summary><c>https://host:port</c>, or null for the first control plane on port 6443.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>True when a machine, such as a load balancer, answers at the endpoint's address already.</summary>
+    /// <summary>True if a machine, such as a load balancer, already responds at the endpoint's address.</summary>
     internal bool IsEndpointTaken { get; init; }
 
     public required ReleaseVersion Talos { get; init; }
 
     public required ReleaseVersion Kubernetes { get; init; }
 
-    /// <summary>Null for the newest known one that was tested with <see cref="Kubernetes"/>.</summary>
+    /// <summary>The Cilium version; null for the newest known version that was tested with <see cref="Kubernetes"/>.</summary>
     internal ReleaseVersion? Cilium { get; init; }
 
     /// <summary>Networks of the operators; empty leaves the key for them to fill in.</summary>
@@ -30,10 +30,12 @@ public sealed record SpecDraft
 
     internal FilterMode Filter { get; init; }
 
-    /// <summary>The spec's own default, none, works only behind a router that was set up for the pods' range.</summary>
+    /// <summary>
+    /// The masquerading mode. Drafts default to eBPF because the spec's default, none, requires a router that routes the pod CIDR.
+    /// </summary>
     internal MasqueradeProfile Masquerade { get; init; } = MasqueradeProfile.Ebpf;
 
-    /// <summary>Null for a draft in which data disks are only proposals.</summary>
+    /// <summary>The validator to write; null if the draft has none and only proposes data disks.</summary>
     internal DraftValidator? Validator { get; init; }
 }
 
@@ -41,37 +43,37 @@ public sealed record SpecDraft
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DraftNode
 {
-    /// <summary>Where its Talos API answered: IP address or DNS name.</summary>
+    /// <summary>The IP address or DNS name at which the node's Talos API responded.</summary>
     public required string Address { get; init; }
 
     public int Port { get; init; } = 50000;
 
     public required NodeRole Role { get; init; }
 
-    /// <summary>CPUs of each NUMA node; empty when the machine does not tell, as in maintenance mode before Talos 1.13.</summary>
+    /// <summary>The CPUs of each NUMA node; empty if the machine does not report them, as in maintenance mode before Talos 1.13.</summary>
     public IReadOnlyList<CpuSet> NumaNodes { get; init; } = [];
 
-    /// <summary>Queues that each NIC can have, by its name; empty when the machine does not tell.</summary>
+    /// <summary>The maximum queue count of each NIC, by name; empty if the machine does not report it.</summary>
     public IReadOnlyDictionary<string, int> Queues { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>Has the machine's routes, and says which of its addresses are static.</summary>
+    /// <summary>Further facts about the machine, such as its routes and static addresses.</summary>
     public NodeDetail Detail { get; init; } = NodeDetail.Nothing;
 
-    /// <summary>The node's own version; null for that of the cluster.</summary>
+    /// <summary>The node's own Talos version; null to use the cluster's version.</summary>
     internal ReleaseVersion? Talos { get; init; }
 
     /// <summary>The client that the node gets a profile for; null when a profile is only proposed.</summary>
     internal ValidatorClient? Client { get; init; }
 
-    /// <summary>The MTU that was asked for between the nodes; null keeps that of the links.</summary>
+    /// <summary>The requested MTU between the nodes; null to keep the links' current MTU.</summary>
     internal int? WantedMtu { get; init; }
 
-    /// <summary>False for a machine that told nothing about itself: it was silent, or belongs to a cluster already.</summary>
+    /// <summary>False if no facts could be read, because the machine was unreachable or already belongs to a cluster.</summary>
     internal bool WasSeen => Observation.Mode != NodeMode.Unreachable;
 
     /// <summary>The flags that a validator needs and that the CPU is known to lack.</summary>
     internal IReadOnlyList<string> MissingCpuFlags => Detail.Processor is { } cpu ? [.. ValidatorHardware.CpuFlags.Except(cpu.Flags)] : [];
 
-    /// <summary>The machine's facts from maintenance mode; its name is used when it can be a node name and nobody else has it.</summary>
+    /// <summary>The machine's facts from maintenance mode. Its name becomes the node name if it is valid and unique.</summary>
     public required NodeObservation Observation { get; init; }
 }

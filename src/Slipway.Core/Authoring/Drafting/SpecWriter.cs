@@ -9,8 +9,8 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>
-/// Writes the commented cluster.yaml that an operator starts from. Everything in it that the nodes said is checked first:
-/// what <see cref="SpecReader"/> would refuse is left out, with a comment.
+/// Writes the commented cluster.yaml that an operator starts from. Values reported by the nodes are checked first: a value that
+/// <see cref="SpecReader"/> would reject is omitted, with a comment.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecWriter
@@ -92,7 +92,7 @@ public static class SpecWriter
         return draft.Filter != FilterMode.Off && needsRegistry ? [InstallerTag.PushCommand, up] : [up];
     }
 
-    /// <summary>Only the entries of nodes, for a cluster.yaml that is there already.</summary>
+    /// <summary>Writes only the node entries, for an existing cluster.yaml.</summary>
     public static string WriteNodes(IReadOnlyList<DraftNode> nodes)
     {
         var lines = new DraftLines();
@@ -234,7 +234,7 @@ public static class SpecWriter
         lines.Append(2, isProtected ? Stake : $"#{Stake} # uncomment this once a validator runs");
     }
 
-    /// <summary>Chooses pod and service ranges that the nodes' own networks leave free.</summary>
+    /// <summary>Chooses pod and service ranges that do not overlap the nodes' own networks.</summary>
     private static (string Pods, string Services) ChooseRanges(IEnumerable<Cidr> nodeNetworks, int nodes)
     {
         var used = nodeNetworks.ToList();
@@ -243,7 +243,7 @@ public static class SpecWriter
         return (pods.ToString(), services.ToString());
     }
 
-    /// <summary>Each node takes a /24.</summary>
+    /// <summary>Returns how many nodes fit into a pod CIDR, at one /24 per node.</summary>
     private static int Room(Cidr cidr) => 1 << (24 - cidr.Prefix);
 
     private static Cidr ChooseFree(string[] candidates, Func<Cidr, bool> accepts)
@@ -251,7 +251,7 @@ public static class SpecWriter
         var cidrs = candidates
             .Select(text => Cidr.TryParse(text, out var cidr) ? cidr : throw new InvalidOperationException($"'{text}' is no CIDR"))
             .ToList();
-        // When nothing is free the default is written, and reading the draft tells what overlaps.
+        // If no range is free, use the default. Validating the draft then reports the overlap.
         return cidrs.FirstOrDefault(accepts) ?? cidrs[0];
     }
 }

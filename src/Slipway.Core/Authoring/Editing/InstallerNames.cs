@@ -22,9 +22,12 @@ public static class InstallerNames
 {
     internal const string ArchiveKey = "installerArchive";
 
-    /// <summary>Prefers the nodes' profile, so that nodes that are added later get the installer too.</summary>
-    /// <param name="installers">By the name of the node.</param>
-    /// <returns>Null when the text has a form that cannot be edited, or no place that would leave the other nodes as they are.</returns>
+    /// <summary>
+    /// Returns the text with the installers set. Writes them to the nodes' profile where possible, so that nodes added later get the
+    /// installer too.
+    /// </summary>
+    /// <param name="installers">The installers, by node name.</param>
+    /// <returns>Null if the text has a form that cannot be edited, or if every possible edit would affect other nodes.</returns>
     public static string? With(string file, string text, IReadOnlyDictionary<string, InstallerName> installers)
     {
         if (SpecReader.ReadForInstallers(file, text).Spec is not { } spec)
@@ -166,6 +169,6 @@ public static class InstallerNames
         return replaced.Start < replaced.End ? text[..replaced.Start] + name + text[replaced.End..] : null;
     }
 
-    /// <summary>Where an installer is written: in a profile or, if that is null, in the node with this index.</summary>
+    /// <summary>Where an installer is written: in the profile, or in the node at this index if the profile is null.</summary>
     private sealed record Place(string? Profile, int Node);
 }

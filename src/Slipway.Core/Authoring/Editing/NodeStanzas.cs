@@ -8,13 +8,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Editing;
 
 /// <summary>
-/// Adds, changes and removes single nodes in the text of a cluster.yaml. Everything else stays as it was written, byte for byte. Where the
-/// text has a form that this does not know, the answer is null, and the operator has to edit it.
+/// Adds, changes and removes single nodes in the text of a cluster.yaml, and preserves everything else byte for byte. The methods return
+/// null for an unsupported YAML layout; the operator must then edit the file by hand.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class NodeStanzas
 {
-    /// <summary>The text without these nodes. Comments beside them go with them; those above them stay.</summary>
+    /// <summary>Removes the nodes from the text, including the comments inside their entries. Comments above an entry are kept.</summary>
     public static string? Without(string file, string text, IReadOnlyCollection<string> names)
     {
         var before = text;
@@ -52,8 +52,10 @@ public static partial class NodeStanzas
         return text.Insert(end, (text[end - 1] == '\n' ? "" : ending) + string.Concat(lines));
     }
 
-    /// <summary>The text with other values for some keys of a node.</summary>
-    /// <param name="values">By key; <c>interface.name</c> is a key in a key. Each value is YAML that fits into one line.</param>
+    /// <summary>Returns the text with new values for some keys of a node.</summary>
+    /// <param name="values">
+    /// The new values by key; a dotted key such as <c>interface.name</c> is a nested key. Each value is single-line YAML.
+    /// </param>
     public static string? Changed(string file, string text, string name, IReadOnlyList<(string Key, string Value)> values)
     {
         var before = text;
@@ -81,7 +83,10 @@ public static partial class NodeStanzas
             ? Set(text, new YamlPlaces(text), root, [key], value)
             : null;
 
-    /// <summary>Anchors carry a change to other nodes, and an alias does not outlive its anchor.</summary>
+    /// <summary>
+    /// True if the edit left the other nodes unchanged. A YAML anchor can propagate a change to other nodes, and removing an anchor breaks
+    /// its aliases.
+    /// </summary>
     private static bool KeepsOthers(string file, string before, string after, IReadOnlyCollection<string> edited)
     {
         return before == after || (Others(before) is { } old && Others(after) is { } now && old.SequenceEqual(now));
@@ -118,13 +123,13 @@ public static partial class NodeStanzas
             return null;
         }
 
-        // Behind the first entry, in the form that the mapping has. The value of an alias stands somewhere else.
+        // Insert after the first entry, in the mapping's own style. Skip aliases, because their value is located elsewhere in the text.
         var first = map.Children.FirstOrDefault(entry => entry.Value.Anchor.IsEmpty && entry.Key.KeyText() != "<<", map.Children.First());
         var at = places.End(first.Value);
         var separator = map.Style == MappingStyle.Flow ? ", " : "\n" + new string(' ', (int)first.Key.Start.Column - 1);
         if (map.Style != MappingStyle.Flow)
         {
-            // Behind a comment in the same line.
+            // Insert after any trailing comment on the line.
             at = text.IndexOf('\n', at) is >= 0 and var end ? end : text.Length;
         }
 
@@ -159,7 +164,10 @@ public static partial class NodeStanzas
     private static YamlSequenceNode? Nodes(string file, string text) =>
         YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] ? root.Find("nodes") as YamlSequenceNode : null;
 
-    /// <summary>Index of the dash before a list item; null when more than blanks stand between them, or before the dash.</summary>
+    /// <summary>
+    /// Returns the index of the dash before a list item; null if anything but whitespace precedes the dash on its line or separates it from
+    /// the item.
+    /// </summary>
     private static int? Dash(string text, YamlPlaces places, YamlNode item)
     {
         var at = places.Index(item.Start) - 1;
@@ -171,7 +179,7 @@ public static partial class NodeStanzas
         return at >= 0 && text[at] == '-' && string.IsNullOrWhiteSpace(text[places.LineStart(at)..at]) ? at : null;
     }
 
-    /// <summary>Whether a line is a comment that is indented deeper than the list's dashes, and so speaks of the item above it.</summary>
+    /// <summary>True if a line is a comment that is indented deeper than the list's dashes, and so belongs to the item above it.</summary>
     private static bool IsCommentBehind(string text, int start, int column)
     {
         var at = start;

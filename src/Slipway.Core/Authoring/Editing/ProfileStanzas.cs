@@ -30,7 +30,7 @@ internal static class ProfileStanzas
             case YamlMappingNode { Style: MappingStyle.Flow } profiles:
                 return SpecText.AddEntry(text, profiles, WriteOnOneLine((YamlMappingNode)Load(file, stanza)![Key]));
             case YamlMappingNode profiles:
-                // A last entry that is an alias has no known end, so the new entries go first.
+                // Insert the new entries first, because the end of the last entry is unknown if that entry is an alias.
                 var indent = new string(' ', (int)profiles.Children.Keys.First().Start.Column - 1);
                 var key = root.Children.Keys.First(key => key.Text() == Key);
                 var lines = entries.Select(line => $"{indent}{line[2..]}\n");

@@ -56,7 +56,10 @@ internal static class ChoiceRules
         return DraftGaps.Find(draft).Concat(workers.Where(IgnoresImageArguments).Select(ReportGrub));
     }
 
-    /// <summary>The installer reads this setting from the running config, and 'up' upgrades a node before it sends a new one.</summary>
+    /// <summary>
+    /// True if GRUB would ignore the image's kernel arguments. The installer reads grubUseUKICmdline from the running config, and 'up'
+    /// upgrades a node before it applies the new config.
+    /// </summary>
     private static bool IgnoresImageArguments(LiveNode node) =>
         node.Talos.IsAtLeast(1, 12)
         && node.Seen.Boot is { Uki: not true }

@@ -6,8 +6,8 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Importing;
 
 /// <summary>
-/// Makes a spec of a living cluster, such that a plan against it changes nothing that runs. Settings without a spec key become patches,
-/// found by rendering each node's config from the spec and comparing it with the living one.
+/// Creates a spec from a running cluster, such that a plan with this spec changes nothing that is running. Settings without a spec key
+/// become config patches, found by rendering each node's config from the spec and comparing it with the running config.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterImport
@@ -103,7 +103,7 @@ public static class ClusterImport
     private static SpecChoices ChooseNodeKeys(LiveCluster cluster, SpecTree tree) =>
         new() { WithoutKeys = RefusedKeys(cluster, tree.Write(new SpecChoices())) };
 
-    /// <summary>Finds the errors with which no config can be rendered from the spec.</summary>
+    /// <summary>Finds the errors that prevent rendering configs from the spec.</summary>
     private static IReadOnlyList<Diagnostic> FindErrors(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
         var read = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
@@ -130,7 +130,10 @@ public static class ClusterImport
         return choices with { Values = LiveCilium.OwnValues(Read(cluster, tree, choices), release) };
     }
 
-    /// <summary>The spec's rules are left to 'slipway validate': a cluster that breaks one still needs its patches.</summary>
+    /// <summary>
+    /// Parses the spec without checking its rules, because a cluster that violates a rule still needs its patches. 'slipway validate'
+    /// checks the rules later.
+    /// </summary>
     private static ClusterSpec Read(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
         var result = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
@@ -139,7 +142,7 @@ public static class ClusterImport
         return spec with { Nodes = [.. spec.Nodes.Zip(cluster.Nodes, (stanza, node) => stanza with { FinalNetwork = node.Network })] };
     }
 
-    /// <summary>Keys of nodes that cannot say what the node has. A patch says it instead.</summary>
+    /// <summary>Finds the node keys whose imported values fail validation. A config patch carries those settings instead.</summary>
     private static HashSet<(string Node, string Key)> RefusedKeys(LiveCluster cluster, string text)
     {
         var paths = SpecReader
@@ -156,10 +159,11 @@ public static class ClusterImport
         ];
     }
 
-    /// <summary>Uses the keys for links and for the virtual IP where they are valid and leave less to patches.</summary>
+    /// <summary>Uses the spec keys for links and for the virtual IP if they are valid and reduce the need for config patches.</summary>
     private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
-        // A host policy opens DHCP for a validator whose link the spec does not name, whatever its patches do.
+        // The host policy allows DHCP for a validator whose spec entry has no interface, regardless of its patches. Omit the key to keep
+        // that rule.
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
         if (new LivePolicies(cluster.Cluster).AllowsDhcp && !validators.Exists(node => node.Network.Links.Any(link => link.UsesDhcp)))
         {
@@ -184,7 +188,9 @@ public static class ClusterImport
         }
     }
 
-    /// <summary>A profile without a layout is the name of a client. Which one it is shows in the settings that the node has.</summary>
+    /// <summary>
+    /// Finds the built-in client profile of each validator node: the profile whose rendered config differs least from the running config.
+    /// </summary>
     private static Dictionary<string, string> Profiles(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
@@ -214,7 +220,7 @@ public static class ClusterImport
         var shared = cluster.Nodes.ToDictionary(node => node.Name, IReadOnlyList<Sensitive> (_) => []);
         var controlPlanes = OfRole(NodeRole.ControlPlane);
         var workers = OfRole(NodeRole.Worker);
-        // Write shared settings only once. Those of control planes alone must not reach a worker that is added later.
+        // Write shared settings only once. Settings that only control planes share must not apply to a worker that is added later.
         (string Name, IReadOnlyList<LiveNode> Nodes)[] groups =
         [
             (All, workers.Count > 0 ? cluster.Nodes : []),
@@ -229,7 +235,8 @@ public static class ClusterImport
                 continue;
             }
 
-            // Found anew, because Talos' merge of two halves is not always that of the whole.
+            // Recompute each node's own patches, because merging two partial patches in Talos does not always equal merging the whole
+            // patch.
             var rests = nodes.Select(node => configs.FindPatches(node, [.. shared[node.Name], .. common])).ToList();
             if (!rests.Contains(null))
             {
@@ -264,8 +271,8 @@ public static class ClusterImport
     }
 
     /// <summary>
-    /// Names the validators, and writes no entries for them. A pod does not tell the profile, disks and patch that it was made from, and
-    /// 'up' would restart a validator whose entry was guessed wrong.
+    /// Reports the running validators without writing spec entries for them. A pod does not reveal the profile, disks and patch that it was
+    /// generated from, and 'up' would restart a validator whose entry was guessed wrong.
     /// </summary>
     private static void ReportValidators(ClusterObservation cluster, ImportOutput output)
     {

@@ -26,7 +26,10 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
 
     public YamlNode Root => field ??= YamlText.Load("draft", SpecWriter.Write(Draft), new List<Diagnostic>())[0];
 
-    /// <summary>Adds the choices to a spec of the cluster as it runs. Its patches were made without them, so none undoes them.</summary>
+    /// <summary>
+    /// Adds the operator's choices to the spec of the running cluster. The patches were generated before this step, so they do not undo the
+    /// choices.
+    /// </summary>
     public void AddChoices(YamlMappingNode spec)
     {
         if (choices.Cilium is not null)
@@ -60,7 +63,9 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
         }
     }
 
-    /// <summary>Completes the work of <see cref="ChosenMtu"/>.</summary>
+    /// <summary>
+    /// Applies the MTU changes that <see cref="ChosenMtu"/> cannot: removes Cilium's MTU value, and adds missing 'interface' keys.
+    /// </summary>
     private void AddMtu(YamlMappingNode spec)
     {
         (spec.FindPath("cilium.values") as YamlMappingNode)?.Put("MTU", null);
@@ -140,7 +145,10 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
     private IEnumerable<(LiveNode Node, YamlMappingNode Stanza, YamlMappingNode Drafted)> PairNodes(YamlMappingNode spec) =>
         cluster.Nodes.Zip(spec.Find("nodes").Maps(), Root.FindPath("nodes").Maps());
 
-    /// <summary>Kubelet has chosen its address already, so the draft must not route over another network.</summary>
+    /// <summary>
+    /// Converts a running node to a draft node. The kubelet has already chosen its address, so the draft must not route over another
+    /// network.
+    /// </summary>
     private DraftNode AsMachine(LiveNode node)
     {
         var address = cluster.FindKubeletAddress(node);

@@ -5,19 +5,21 @@ using Slipway.Core.Spec.Drafting;
 namespace Slipway.Core.Importing;
 
 /// <summary>A cluster.yaml with its files.</summary>
-/// <param name="Text">The cluster.yaml. It has no secrets but those among Cilium's values.</param>
-/// <param name="Files">Patches and lists that it names, by their paths relative to it. They may hold secrets.</param>
-/// <param name="Notes">All that the operator must know before the first run, one sentence each.</param>
+/// <param name="Text">The cluster.yaml. It contains no secrets, except any in Cilium's values.</param>
+/// <param name="Files">The patches and lists that the spec refers to, by path relative to the spec. They may contain secrets.</param>
+/// <param name="Notes">What the operator must know before the first run, one sentence per note.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensitive> Files, IReadOnlyList<string> Notes)
 {
     /// <summary>The notes about nodes and settings that the spec lacks; empty when it is complete.</summary>
     public IReadOnlyList<string> LeftOut { get; init; } = [];
 
-    /// <summary>True when the source does not tell a disk or a variable, so that the spec is invalid until somebody fills it in.</summary>
+    /// <summary>
+    /// True if the source lacks a disk or a variable's value, so that the spec is invalid until the operator fills it in.
+    /// </summary>
     public bool HasPlaceholders { get; init; }
 
-    /// <summary>The files that must be written encrypted, each with the file in SOPS from which it has values.</summary>
+    /// <summary>The files that must be written encrypted, each with the SOPS file that its values come from.</summary>
     internal IReadOnlyDictionary<string, string> EncryptedSources { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The draft with the operator's choices; null if the cluster was imported as it is.</summary>
@@ -35,11 +37,14 @@ public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensi
     /// <summary>True if 'up' will replace flannel or kube-proxy, which needs the operator's approval.</summary>
     internal bool ReplacesNetworking { get; init; }
 
-    /// <summary>False for an error that stays when all placeholders have values: one at a plain value of cluster.yaml.</summary>
+    /// <summary>
+    /// True if a placeholder may have caused the error. False for an error at a literal value in cluster.yaml, which would remain after the
+    /// placeholders are filled in.
+    /// </summary>
     public bool MayBeOfPlaceholder(Diagnostic error)
     {
         var line = error.File == "cluster.yaml" ? Text.Split('\n').ElementAtOrDefault(error.Line - 1) : null;
-        // The error about a key that is not there stands at another one.
+        // An error about a missing key is reported on the line of another key.
         return HasPlaceholders
             && (
                 line is null
@@ -63,7 +68,9 @@ internal sealed class ImportOutput
     /// <inheritdoc cref="ImportedSpec.EncryptedSources"/>
     public Dictionary<string, string> EncryptedSources { get; } = [];
 
-    /// <summary>For patches that will be encrypted, what their names get before .yaml, such as .sops. Rules of SOPS go by it.</summary>
+    /// <summary>
+    /// The suffix to insert before .yaml, such as .sops, for each patch that will be encrypted. SOPS rules match on the file name.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The origin of each patch that is a filled-in template, by the patch's path.</summary>
@@ -72,7 +79,7 @@ internal sealed class ImportOutput
     /// <summary>The key under 'patches' at which a shared patch belongs, by its path.</summary>
     public Dictionary<string, string> PatchGroups { get; } = [];
 
-    /// <summary>The tool's files of variables in plain text, in the order in which they override each other.</summary>
+    /// <summary>The imported tool's variable files in plain text. Later files override earlier files.</summary>
     public List<PatchSource> VariableFiles { get; } = [];
 
     public void Note(string note) => _notes.Add(note);
@@ -89,12 +96,12 @@ internal sealed class ImportOutput
         _leftOut.Add(note);
     }
 
-    /// <summary>Keeps a patch.</summary>
-    /// <returns>Its path.</returns>
+    /// <summary>Adds a config patch file to the output.</summary>
+    /// <returns>The patch's path.</returns>
     public string Keep(string name, string text)
     {
         var content = text.EndsWith('\n') ? text : text + "\n";
-        // The name comes from a foreign file or machine, and must not lead out of the folder.
+        // The name comes from an untrusted file or machine, so prevent path traversal.
         var stem = string.Concat(name.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' ? letter : '-'));
         var path = Locate(stem);
         // A node may have the name of a group, such as worker.
@@ -109,7 +116,7 @@ internal sealed class ImportOutput
         string Locate(string file) => $"patches/{file}{Marks.GetValueOrDefault($"patches/{file}.yaml")}.yaml";
     }
 
-    /// <summary>Keeps a patch that makes the spec invalid until somebody has done the task.</summary>
+    /// <summary>Adds a config patch that keeps the spec invalid until the operator has completed the task.</summary>
     public string KeepUnfinished(string name, string problem, string task, string text = "")
     {
         var path = Keep(name, Placeholders.TaskLine($"{problem}: {task}") + text);

@@ -7,7 +7,9 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>The configs that one spec gives the nodes of a living cluster, and the patches from them to the living ones.</summary>
+/// <summary>
+/// Renders the configs of a running cluster's nodes from one spec, and finds the patches that turn them into the running configs.
+/// </summary>
 internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, ClusterSpec spec)
 {
     public const string WriteByHand = "compare the spec with 'talosctl get machineconfig', and add the missing settings to this patch";
@@ -20,7 +22,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
 
     private readonly FirewallPatches _firewall = new();
 
-    /// <summary>Null when no config can be made. No rule is asked: the node runs, whatever they say.</summary>
+    /// <summary>Renders the node's config; null if that is impossible. Validation is skipped, because the node already runs.</summary>
     public Sensitive? Render(LiveNode node, IReadOnlyList<Sensitive> patches) =>
         VersionTable.Known.Talos.IsOlder(node.Talos) ? null : NodeRenderer.RenderUnchecked(Request(node, patches));
 
@@ -28,7 +30,9 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
     public int CountDifferences(LiveNode node) =>
         Render(node, []) is { } config ? ConfigDiff.Between(config.Reveal(), node.Config.Reveal()).Count : int.MaxValue;
 
-    /// <summary>The patches that the node needs after those of its groups; null when no config can be made with these.</summary>
+    /// <summary>
+    /// Finds the patches that the node needs in addition to the shared patches; null if no config can be rendered with the shared patches.
+    /// </summary>
     public IReadOnlyList<Sensitive>? FindPatches(LiveNode node, IReadOnlyList<Sensitive> shared)
     {
         if (Render(node, shared) is not { } plain)
@@ -45,7 +49,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
     }
 
     /// <summary>Reports the settings that the patches cannot or must not keep.</summary>
-    /// <returns>The node's own patches, and a task for the operator where they make no config.</returns>
+    /// <returns>The node's own patches, plus a task for the operator if no config can be rendered with them.</returns>
     public IReadOnlyList<Sensitive> Check(
         LiveNode node,
         IReadOnlyList<Sensitive> shared,
@@ -91,7 +95,10 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         return [.. patches, new Sensitive(Placeholders.TaskLine($"{problem}: {WriteByHand}"))];
     }
 
-    /// <summary>The living config. If Cilium is yet to be installed, host DNS, kube-proxy and flannel are set to match it.</summary>
+    /// <summary>
+    /// Returns the running config that the patches must reproduce. If Cilium is not installed yet, host DNS, kube-proxy and flannel are
+    /// adjusted for Cilium.
+    /// </summary>
     private Sensitive Wanted(LiveNode node)
     {
         var live = WithRenderedOff(WithLinks(WithHostname(node), node), spec.Nodes.First(other => other.Name == node.Name));
@@ -111,13 +118,18 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         return ConfigPatcher.Apply("config", live.Reveal(), [.. forCilium], node.Talos).Config ?? live;
     }
 
-    /// <summary>Describes the links as the spec's keys do. Otherwise a patch would undo those keys, whatever they say later.</summary>
+    /// <summary>
+    /// Rewrites the config's links in the form that the spec's keys render. Otherwise a patch would override later edits of those keys.
+    /// </summary>
     private Sensitive WithLinks(Sensitive live, LiveNode node) =>
         ImportedLinks.CanAddLinks(node) && Render(node, []) is { } plain
             ? new Sensitive(ImplicitSettings.DescribeLinks(node.Seen, live.Reveal(), plain.Reveal()))
             : live;
 
-    /// <summary>A filter that is off needs no patch, which would keep it off whatever xdp.mode says later.</summary>
+    /// <summary>
+    /// Rewrites a disabled XDP filter in the form that the spec renders. Otherwise a patch would keep the filter off after xdp.mode is
+    /// changed.
+    /// </summary>
     private Sensitive WithRenderedOff(Sensitive live, NodeSpec node) =>
         (FilterSettings.ReadMode(live), AgentConfigJson.IsRendered(spec, node)) switch
         {
@@ -126,15 +138,15 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
             _ => live,
         };
 
-    /// <summary>A name that Talos made up or got by DHCP is written down, so that a new installation keeps it.</summary>
+    /// <summary>Adds a hostname that Talos generated or got from DHCP to the config, so that a reinstalled node keeps it.</summary>
     private static Sensitive WithHostname(LiveNode node) =>
         node.Settings.Hostname is null
             ? Hostnames.Fix(node.Config.Reveal(), node.Registered ?? node.Name, node.Talos) ?? node.Config
             : node.Config;
 
     /// <summary>
-    /// The living config with the spec's settings where no patch may contradict them: the install disk and the installer, and for a Cilium
-    /// that is yet to be installed, flannel and kube-proxy.
+    /// Returns the running config with the spec's values for the settings that patches may not override: the install disk, the installer
+    /// and, if Cilium is not installed yet, flannel and kube-proxy.
     /// </summary>
     private Sensitive? Correct(LiveNode node, Sensitive live, IReadOnlyList<Diagnostic> findings)
     {
@@ -152,7 +164,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         return ConfigPatcher.Apply("config", live.Reveal(), [.. install, .. networking], node.Talos).Config;
     }
 
-    /// <summary>A patch that deletes a document fails where there is none.</summary>
+    /// <summary>True if the config has CNI settings. A patch that deletes a document fails if the document does not exist.</summary>
     private static bool HasPlugin(BaseConfig config) =>
         (config.Find("KubeFlannelCNIConfig", "kind") ?? config.Find(ConfigDocument.LegacyKind, "cluster.network")) is not null;
 

@@ -9,10 +9,11 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing;
 
 /// <summary>
-/// A node's installer, and what is in it. The name alone would do for today, but the next installer is made from what the spec lists.
+/// A node's installer image and its contents. The image name is enough for the current version, but the next installer is built from the
+/// contents that the spec lists.
 /// </summary>
-/// <param name="Installer">Null when the spec's own choice fits.</param>
-/// <param name="Content">Null when it is not known.</param>
+/// <param name="Installer">The image reference; null if the spec's default installer fits.</param>
+/// <param name="Content">The image's schematic; null if unknown.</param>
 internal sealed record ImportedImage(string? Installer, Schematic? Content = null)
 {
     public bool SecureBoot
@@ -85,12 +86,15 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
         }
     }
 
-    /// <summary>The node's 'talos' in the spec; null when it has nothing of its own.</summary>
-    /// <param name="ownVersion">Null when the node has the cluster's: with a version of its own it follows no upgrade.</param>
-    /// <param name="allSecureBoot">The spec sets talos.secureBoot.</param>
+    /// <summary>Writes the node's 'talos' key; null if the node has no settings of its own.</summary>
+    /// <param name="ownVersion">
+    /// The node's Talos version; null if it equals the cluster's. A node with its own version does not follow cluster upgrades.
+    /// </param>
+    /// <param name="allSecureBoot">True if the spec sets talos.secureBoot.</param>
     public YamlMappingNode? Write(string? ownVersion, bool allSecureBoot = false)
     {
-        // Without a named installer the lists would ask for another image. What the spec cannot say is refused when it would be lost.
+        // Without a named installer, listing the contents would select a different image. Contents that the spec cannot express are
+        // omitted; an upgrade that would lose them is refused.
         var content = (Installer is null && !HasFilter ? null : Content) ?? Schematic.Empty;
         var arguments = content.KernelArguments.Where(word =>
             LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)

@@ -21,7 +21,7 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         ),
     ];
 
-    /// <summary>The link beside the uplink to which the config binds kubelet; null when there is none.</summary>
+    /// <summary>The link other than the uplink to which the config binds the kubelet; null if there is none.</summary>
     public NetworkLink? Private =>
         isFull && _links.Count(HasAddress) > 1
             ? _links.Find(link => HasAddress(link) && !link.Routes.Any(route => route.IsDefault) && IsOfKubelet(link))
@@ -67,7 +67,7 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         return !hasPlatformAddress && node.Network.Links.Where(link => link.IsSelected).All(link => CanOverride(link, node));
     }
 
-    /// <summary>True if documents that name a NIC can take over from a link alias or a device selector.</summary>
+    /// <summary>True if documents that select a NIC by name can override a link alias or a device selector.</summary>
     private static bool CanOverride(NetworkLink selected, LiveNode node)
     {
         if (!node.Talos.IsAtLeast(1, 12))
@@ -78,7 +78,7 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         var isAlias = selected.Place.FindPath("deviceSelector") is null;
         if (isAlias)
         {
-            // The alias is in a patch, which comes later, so its MTU would win.
+            // The alias is in a patch, which is applied later, so its MTU would take precedence.
             var isBondMember = node.Network.Links.Any(bond => bond.Kind == LinkKind.Bond && bond.Lower.Contains(selected.Name));
             return isBondMember || selected.Mtu is null;
         }
@@ -88,7 +88,7 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         return !selected.UsesDhcp || (leases == 1 && selected.Place.FindPath("dhcpOptions") is null);
     }
 
-    /// <param name="mtu">The cluster's.</param>
+    /// <param name="mtu">The cluster's MTU.</param>
     public YamlMappingNode? WriteMain(int mtu) => Main is { } main ? Write(main, mtu) : null;
 
     public YamlMappingNode? WritePrivate(int mtu) =>
@@ -114,7 +114,9 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
                 )
             );
 
-    /// <summary>The link beneath a VLAN, of which the config may say nothing; any other link itself.</summary>
+    /// <summary>
+    /// Returns the parent link of a VLAN, even if the config does not mention the parent. Any other link is returned unchanged.
+    /// </summary>
     private NetworkLink Parent(NetworkLink link) =>
         link is { Kind: LinkKind.Vlan, Lower: [var name] }
             ? _links.Find(other => other.Name == name) ?? new NetworkLink(name, LinkKind.Nic)
@@ -139,7 +141,10 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
 
     private static YamlMappingNode Vlan(NetworkLink vlan) => Tree.Map([("id", Tree.Number(vlan.VlanId ?? 0)), .. Addressing(vlan)]);
 
-    /// <summary>With DHCP the spec has no routes. Those that its keys cannot say are left to a patch.</summary>
+    /// <summary>
+    /// Returns a link's address, gateway and route keys. A DHCP link gets no routes. Routes that the keys cannot express are left to a
+    /// patch.
+    /// </summary>
     private static IEnumerable<(string, YamlNode?)> Addressing(NetworkLink link)
     {
         var routes = link.Routes.Where(_ => link.Addresses.Count > 0).ToLookup(route => route.IsDefault);

@@ -13,7 +13,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
 {
     private const string Legacy = ConfigDocument.LegacyKind;
 
-    /// <summary>Talos' own generator gives it to control planes.</summary>
+    /// <summary>Talos' config generator adds this label to control planes.</summary>
     private const string ExcludeFromLoadBalancers = "node.kubernetes.io/exclude-from-external-load-balancers";
 
     private readonly IdentityMarks _marks = new(cluster.Nodes.Select(node => new[] { node.Seen.Uuid }));
@@ -23,10 +23,10 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         cluster.Nodes.Select(node => node.Seen.Disks.SelectMany(disk => new[] { disk.Serial, disk.Wwid }))
     );
 
-    /// <summary>Keys without which a node still gets its config.</summary>
+    /// <summary>The node keys that can be omitted without preventing the config from being rendered.</summary>
     public static IReadOnlyList<string> OptionalKeys { get; } = ["identity", "interface", "labels", "taints"];
 
-    /// <summary>Whether the node's config says that it is for a validator.</summary>
+    /// <summary>True if the node is a worker whose config has the validator label.</summary>
     public static bool IsValidator(LiveNode node) =>
         node.Role == NodeRole.Worker && ReadLabels(node).GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
 
@@ -60,7 +60,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
     private YamlMappingNode? Identity(LiveNode node) =>
         node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? Tree.Map(("uuid", Tree.Text(uuid))) : null;
 
-    /// <summary>Labels that follow from the node's role and profile.</summary>
+    /// <summary>True if the label follows from the node's role or profile.</summary>
     private bool IsImplied(LiveNode node, KeyValuePair<string, string> label) =>
         (choices.Profiles.ContainsKey(node.Name) && label is { Key: ValidatorNodes.LabelKey, Value: ValidatorNodes.LabelValue })
         || (node.Role == NodeRole.ControlPlane && label is { Key: ExcludeFromLoadBalancers, Value: "" });
@@ -116,7 +116,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         };
         if (!listed.IsEmpty && installer == FactoryInstaller(node, listed.Id))
         {
-            // The other keys select this same image. Its name would pin the Talos version and the image's content.
+            // The other keys select the same image. Naming the image would pin the Talos version and the image's contents.
             keys?.Put("installer", null);
         }
 
@@ -129,7 +129,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         return $"{ClusterSpec.PublicFactory}/{kind}/{schematicId}:{node.Talos}";
     }
 
-    /// <summary>The image in the config, unless the node was upgraded to another one since.</summary>
+    /// <summary>Returns the installer image in the config, or the running image if the node has since been upgraded.</summary>
     private static string? Installer(LiveNode node)
     {
         var image = InstallImages.In(node.Config);

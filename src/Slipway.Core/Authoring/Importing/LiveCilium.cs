@@ -3,10 +3,10 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>The settings that are in force in a release of Cilium: its values, and the chart's defaults for the rest.</summary>
+/// <summary>The effective settings of a Cilium release: its Helm values, with the chart's defaults for the rest.</summary>
 internal sealed class LiveCilium(JsonObject values)
 {
-    /// <summary>For a cluster that tells nothing. Flannel routes and translates in the same way.</summary>
+    /// <summary>The chart's defaults, for a cluster whose values are unknown. Flannel routes and masquerades in the same way.</summary>
     public static LiveCilium Defaults => new([]);
 
     public bool IsNative => ChartDefaults.InForce(values, "routingMode") == "native";
@@ -33,10 +33,10 @@ internal sealed class LiveCilium(JsonObject values)
         }
     }
 
-    /// <summary>Null when the agents detect it.</summary>
+    /// <summary>The configured MTU; null if the agents detect it automatically.</summary>
     public int? Mtu => int.TryParse(ChartDefaults.InForce(values, "MTU"), out var mtu) && mtu > 0 ? mtu : null;
 
-    /// <summary>After a failed upgrade, the revision before it.</summary>
+    /// <summary>Returns the deployed Helm release. After a failed upgrade, that is the previous revision.</summary>
     public static ReleaseObservation? Release(ClusterObservation cluster) => cluster.DeployedRelease ?? cluster.Release;
 
     /// <summary>Returns null if Cilium is not installed, or if its version is unknown.</summary>
@@ -51,14 +51,16 @@ internal sealed class LiveCilium(JsonObject values)
     public static bool HasAllValuesOf(ClusterSpec spec, ReleaseObservation release) =>
         CiliumPlanner.FindValueChanges(release.Values, CiliumValues.For(spec)).All(change => change.Kind != ChangeKind.Added);
 
-    /// <summary>The values in force that do not follow from the spec's keys.</summary>
+    /// <summary>Returns the effective Helm values that do not follow from the spec's keys.</summary>
     public static JsonObject OwnValues(ClusterSpec spec, ReleaseObservation release)
     {
         var generated = CiliumValues.For(spec);
         return Beyond(generated, ChartDefaults.Complete(AuditModeAnnotation.Remove(release.Values), generated));
     }
 
-    /// <summary>Says what runs beside the release, or in its place.</summary>
+    /// <summary>
+    /// Reports networking that runs alongside or instead of the Cilium release, the release's owner, and edits made outside Helm.
+    /// </summary>
     public static void Report(ClusterObservation cluster, ImportOutput output)
     {
         var release = Release(cluster);

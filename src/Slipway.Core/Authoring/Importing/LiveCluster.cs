@@ -8,20 +8,20 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>A running cluster, as far as it tells.</summary>
-/// <param name="Nodes">Those that answered, control planes first.</param>
-/// <param name="Secrets">From the config of a control plane.</param>
-/// <param name="Cluster">Facts from Kubernetes and helm; nothing when the API does not answer.</param>
+/// <summary>The facts that could be read from a running cluster.</summary>
+/// <param name="Nodes">The nodes that responded, control planes first.</param>
+/// <param name="Secrets">The cluster secrets, read from the config of a control plane.</param>
+/// <param name="Cluster">Facts from Kubernetes and Helm; empty if the API is unreachable.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Secrets, ClusterObservation Cluster)
 {
-    /// <summary>Nodes and APIs that did not answer, one sentence each.</summary>
+    /// <summary>One sentence for each node or API that did not respond.</summary>
     public IReadOnlyList<string> Unread { get; init; } = [];
 
-    /// <summary>Nodes that did not answer, as far as Kubernetes, etcd or the talosconfig describes them.</summary>
+    /// <summary>The unreachable nodes, with what Kubernetes, etcd or the talosconfig knows about them.</summary>
     internal IReadOnlyList<NodeSpec> Unreachable { get; init; } = [];
 
-    /// <summary>The networks from which this computer reaches the nodes, for policies that are yet to be made.</summary>
+    /// <summary>The networks from which this computer reaches the nodes, for network policies that do not exist yet.</summary>
     internal IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
     /// <summary>True if Kubernetes shows that no Cilium runs, so there are no routing or NAT settings to keep.</summary>
@@ -56,9 +56,9 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
     }
 }
 
-/// <summary>A node that has its config.</summary>
-/// <param name="Address">Where its Talos API answered.</param>
-/// <param name="Registered">Its name in Kubernetes; null when Kubernetes did not tell.</param>
+/// <summary>A configured node of a running cluster.</summary>
+/// <param name="Address">The address at which the node's Talos API responded.</param>
+/// <param name="Registered">The node's name in Kubernetes; null if Kubernetes did not report it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiveNode(NodeObservation Seen, string Address, string? Registered)
 {
@@ -90,7 +90,7 @@ public sealed record LiveNode(NodeObservation Seen, string Address, string? Regi
     /// <summary>Its hostname without the domain, whether the config, DHCP or Talos chose it.</summary>
     public string Name => Hostnames.NodeName(Settings.Hostname ?? Seen.Hostname ?? Registered ?? $"talos-{Address.Replace('.', '-')}");
 
-    /// <summary>Returns a copy that reads its config again. A 'with' expression would keep the cached one.</summary>
+    /// <summary>Returns a copy that parses the config again. A 'with' expression would keep the cached config.</summary>
     internal LiveNode WithObservation(NodeObservation seen) =>
         new(seen, Address, Registered)
         {

@@ -98,7 +98,10 @@ internal sealed class LivePolicies
             .OfType<string>()
             .Concat(Texts(rule["fromCIDR"]));
 
-    /// <summary>The entry's sources are those of the policy's first ports; a preset may add ports with other sources.</summary>
+    /// <summary>
+    /// Rebuilds the entries of policies.open. An entry's sources come from the policy's first port, because a preset may add ports with
+    /// other sources.
+    /// </summary>
     private IEnumerable<(string Name, YamlNode? Entry)> Openings()
     {
         var policies = _specs.Keys.Where(name => name.StartsWith(OpeningPolicies.Prefix, StringComparison.Ordinal));
@@ -160,7 +163,7 @@ internal sealed class LivePolicies
     private static Dictionary<string, string> Labels(JsonNode? selector) =>
         selector?["matchLabels"] is JsonObject labels ? labels.ToDictionary(label => label.Key, label => $"{label.Value}") : [];
 
-    /// <summary>Cilium writes the source of a label before its name.</summary>
+    /// <summary>Removes the source prefix "k8s:" that Cilium puts before a label's name.</summary>
     private static KeyValuePair<string, string> TrimSource(KeyValuePair<string, string> label) =>
         new(label.Key.StartsWith("k8s:", StringComparison.Ordinal) ? label.Key[4..] : label.Key, label.Value);
 

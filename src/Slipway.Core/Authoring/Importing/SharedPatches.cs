@@ -22,7 +22,10 @@ internal static class SharedPatches
         ];
     }
 
-    /// <summary>A named document is shared whole or not at all: half a link or volume is invalid on a node that is added later.</summary>
+    /// <summary>
+    /// Returns the part of a document that another node's patches share. A named document is shared whole or not at all, because a partial
+    /// link or volume would be invalid on a node added later.
+    /// </summary>
     private static ConfigDocument? Narrow(ConfigDocument? document, List<IReadOnlyList<ConfigDocument>> patches)
     {
         if (document is null)

@@ -8,13 +8,13 @@ internal sealed record SpecChoices
     /// <summary>Profile of each validator's node.</summary>
     public IReadOnlyDictionary<string, string> Profiles { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Keys of nodes that are left to patches.</summary>
+    /// <summary>The node keys that are omitted, so that patches carry their settings.</summary>
     public HashSet<(string Node, string Key)> WithoutKeys { get; init; } = [];
 
-    /// <summary>True when keys say bonds, VLANs and the private network; else patches do.</summary>
+    /// <summary>True if spec keys describe bonds, VLANs and the private network; false if patches do.</summary>
     public bool HasAllLinks { get; init; }
 
-    /// <summary>True when network.virtualIP says the control planes' virtual IP; else a patch does.</summary>
+    /// <summary>True if network.virtualIP sets the control planes' virtual IP; false if a patch does.</summary>
     public bool HasVirtualIp { get; init; }
 
     /// <summary>True for a release that lacks values which Slipway would add.</summary>
@@ -23,9 +23,9 @@ internal sealed record SpecChoices
     /// <summary>Paths of patches by <c>all</c>, a role, or <see cref="NodeKey"/>.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Patches { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
-    /// <summary>Chart values that Slipway would not make.</summary>
+    /// <summary>The chart values that differ from those that Slipway generates.</summary>
     public JsonObject Values { get; init; } = [];
 
-    /// <summary>A node may have the name of a role.</summary>
+    /// <summary>Returns a node's key in Patches. The prefix is needed because a node may be named like a role.</summary>
     public static string NodeKey(string name) => $"node/{name}";
 }

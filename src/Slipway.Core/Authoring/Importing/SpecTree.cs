@@ -26,7 +26,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
 
     private readonly LiveCilium _cilium = new(LiveCilium.Release(cluster.Cluster)?.Values ?? []);
 
-    /// <summary>The spec that 'init' would write; null when the cluster has a Cilium to keep.</summary>
+    /// <summary>The spec that 'init' would write; null if the cluster already runs Cilium.</summary>
     private YamlNode? Drafted => cluster.NeedsNewCilium ? draft.Root : null;
 
     /// <summary>The single virtual IP that all control planes share; null if there is none.</summary>
@@ -46,7 +46,9 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ? Tree.Texts(subnets)
             : null;
 
-    /// <summary>The nearest DNS label that Cilium accepts as a cluster's name. A patch keeps the name that Talos has.</summary>
+    /// <summary>
+    /// Converts a name to the closest DNS label that Cilium accepts as a cluster name. A patch preserves the original name in Talos.
+    /// </summary>
     public static string ClusterName(string? name)
     {
         if (name is not null && NameFormats.DnsLabel.IsValid(name) && name.Length <= LongestName)
@@ -58,7 +60,9 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
         return label.Length == 0 ? "kubernetes" : label[..Math.Min(label.Length, LongestName)].TrimEnd('-');
     }
 
-    /// <summary>With its port and without a final slash, as the spec wants it. Talos accepts both forms.</summary>
+    /// <summary>
+    /// Normalizes an endpoint to the form that the spec requires: with a port and without a trailing slash. Talos accepts both forms.
+    /// </summary>
     public static string Endpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "https", AbsolutePath: "/" }
             ? $"https://{url.Host}:{url.Port}"
@@ -160,7 +164,10 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
         return Math.Clamp(smallest ?? _cilium.Mtu ?? 1500, NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
     }
 
-    /// <summary>Network policies remain after Cilium is uninstalled. A new Cilium starts in audit mode.</summary>
+    /// <summary>
+    /// Writes the 'policies' section. Existing network policies are kept, since they outlive an uninstalled Cilium. A new Cilium starts in
+    /// audit mode.
+    /// </summary>
     private YamlNode? Policies() =>
         Drafted is not null && !_policies.Any
             ? Drafted.FindPath("policies")?.Copy()

@@ -3,11 +3,11 @@ using System.ComponentModel;
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>One measured value and its target.</summary>
-/// <param name="Id">Stays the same over versions: runs are compared by it.</param>
+/// <param name="Id">The key by which runs are compared; stable across Slipway versions.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BenchFigure(string Id, string Title, string Unit)
 {
-    /// <summary>Null when it could not be measured.</summary>
+    /// <summary>The measured value; null if the measurement failed.</summary>
     public double? Value { get; init; }
 
     /// <summary>Why there is no value.</summary>
@@ -23,7 +23,7 @@ public sealed record BenchFigure(string Id, string Title, string Unit)
     /// <summary>The value of the last run between the same nodes.</summary>
     public double? Previous { get; init; }
 
-    /// <summary>Null without a value or a target.</summary>
+    /// <summary>True if the value meets the target; null without a value or a target.</summary>
     public bool? Met
     {
         get

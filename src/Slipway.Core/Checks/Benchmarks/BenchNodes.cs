@@ -2,11 +2,14 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Benchmarks;
 
-/// <summary>Chooses two nodes to measure between, where the operator names none.</summary>
+/// <summary>Chooses the two nodes to measure between, unless the operator names them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class BenchNodes
 {
-    /// <summary>A validator answers, and its nearest kin asks. In a cluster of one node it asks itself.</summary>
+    /// <summary>
+    /// Chooses the receiver and then the sender, preferring validator nodes, then workers, then control planes. A single-node cluster uses
+    /// the same node for both.
+    /// </summary>
     /// <param name="from">The operator's choice, or null.</param>
     /// <param name="to">The operator's choice, or null.</param>
     public static (NodeSpec From, NodeSpec To) Choose(ClusterSpec spec, NodeSpec? from, NodeSpec? to)

@@ -1,18 +1,18 @@
 namespace Slipway.Core.Benchmarks;
 
-/// <summary>Decides whether a stored measurement says anything about the network that validators have now.</summary>
+/// <summary>Decides whether a stored measurement still applies to the validators' current network.</summary>
 internal static class BenchRelevance
 {
-    /// <summary>Switches and cables change where Slipway cannot see it.</summary>
+    /// <summary>Maximum age of a measurement, because Slipway cannot detect changes to switches and cables.</summary>
     private const int MaxDays = 30;
 
-    /// <summary>Chooses the newest run between the right nodes, or else the newest of all.</summary>
+    /// <summary>Chooses the newest run between two nodes of the spec that include a validator node, or else the newest run.</summary>
     /// <param name="runs">Oldest first.</param>
     public static NetworkBenchReport? Choose(ClusterSpec spec, IReadOnlyList<NetworkBenchReport> runs) =>
         runs.OrderBy(run => FindWrongNodes(spec, run) is null).LastOrDefault();
 
-    /// <summary>Says why a run proves nothing; null when it counts.</summary>
-    /// <param name="network">The checksum that its network has now.</param>
+    /// <summary>Returns why a run does not apply to the current network; null if it applies.</summary>
+    /// <param name="network">The current checksum of the run's network.</param>
     public static string? FindFlaw(ClusterSpec spec, NetworkBenchReport run, string? network, DateTimeOffset now) =>
         FindWrongNodes(spec, run)
         ?? run switch

@@ -18,7 +18,7 @@ public sealed record NetworkMeasurements
 {
     public required GossipMeasurements Gossip { get; init; }
 
-    /// <summary>Connections by a Service.</summary>
+    /// <summary>Connections through a Service.</summary>
     public required Measurement Service { get; init; }
 
     /// <summary>Connections to the same pod without a Service.</summary>
@@ -30,10 +30,10 @@ public sealed record NetworkMeasurements
 }
 
 /// <summary>UDP to a gossip port.</summary>
-/// <param name="Flood">As fast as one sender can.</param>
-/// <param name="Steady">At the target's rate.</param>
-/// <param name="Receiving">BPF programs of the receiving node at the steady rate.</param>
-/// <param name="Sending">Those of the sending node, where Cilium may cost more.</param>
+/// <param name="Flood">The result of one sender at its maximum rate.</param>
+/// <param name="Steady">The result at the target rate.</param>
+/// <param name="Receiving">CPU use of the receiving node's BPF programs at the steady rate.</param>
+/// <param name="Sending">CPU use of the sending node's BPF programs, where Cilium may cost more.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipMeasurements(Measurement Flood, Measurement Steady, Measurement Receiving, Measurement Sending)
 {

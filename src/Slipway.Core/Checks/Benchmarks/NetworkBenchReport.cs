@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Benchmarks;
 
-/// <param name="From">The node that sent.</param>
-/// <param name="To">The node that answered.</param>
+/// <param name="From">The sending node.</param>
+/// <param name="To">The receiving node.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkBenchReport(DateTimeOffset Time, string From, string To, IReadOnlyList<BenchFigure> Figures)
 {

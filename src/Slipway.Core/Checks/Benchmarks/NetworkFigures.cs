@@ -3,11 +3,11 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Benchmarks;
 
-/// <summary>Turns measurements into figures, each beside its target.</summary>
+/// <summary>Converts measurements to figures with their targets.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFigures
 {
-    /// <summary>Packets a second that a validator's gossip port has to take.</summary>
+    /// <summary>Packets per second that a validator's gossip port must handle.</summary>
     public const int GossipRate = 50_000;
 
     private const double ServiceMilliseconds = 1;

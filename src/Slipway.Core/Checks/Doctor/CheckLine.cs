@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>One line of a checkup. A value, free of secrets; its names are those of the JSON that <c>doctor -o json</c> prints.</summary>
+/// <summary>
+/// One check result of a checkup. It contains no secrets; its property names are those in the output of <c>doctor -o json</c>.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckLine
 {
@@ -12,22 +14,22 @@ public sealed record CheckLine
     /// <summary>The item checked: a link, a sysctl, a service; null when there is only one.</summary>
     public string? Subject { get; init; }
 
-    /// <summary>The former name of <see cref="Subject"/>, for scripts that read <c>of</c>.</summary>
+    /// <summary>The previous name of <see cref="Subject"/>, kept for scripts that read <c>of</c>.</summary>
     public string? Of => Subject;
 
     public required CheckOutcome Outcome { get; init; }
 
     public string? Expected { get; init; }
 
-    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    /// <summary>Replaces <see cref="Expected"/> in text output, but not in JSON.</summary>
     internal string? DisplayText { get; init; }
 
     public string? Got { get; init; }
 
-    /// <summary>Why it does not apply, or could not be looked at; only then.</summary>
+    /// <summary>Why the check does not apply or could not run; null for other outcomes.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Why it matters.</summary>
+    /// <summary>Why the check matters.</summary>
     public required string Why { get; init; }
 
     /// <summary>Suggested fix; null when nothing is to be done.</summary>
@@ -40,10 +42,10 @@ public sealed record CheckLine
     /// <inheritdoc cref="Verdict.Step"/>
     internal NextStep? Step { get; init; }
 
-    /// <summary>A finding of the verdict tells its cause, so a person need not read this line.</summary>
+    /// <summary>True if a finding in the overall verdict explains this line's cause, so that the operator can skip the line.</summary>
     internal bool IsExplained { get; init; }
 
-    /// <summary><c>kernel.sysctl net.core.rmem_max</c></summary>
+    /// <summary>The check's ID with its subject, such as <c>kernel.sysctl net.core.rmem_max</c>.</summary>
     public string Name => Subject is null ? Check : $"{Check} {Subject}";
 
     /// <summary>The line of a check that could not run.</summary>
@@ -83,21 +85,21 @@ public sealed record CheckLine
         };
 }
 
-/// <summary>How one line of a checkup ended.</summary>
+/// <summary>The outcome of one check.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckOutcome
 {
     Pass,
 
-    /// <summary>Works, but not as well as it could, or not for long.</summary>
+    /// <summary>The item works, but is suboptimal or will fail soon.</summary>
     Warn,
 
-    /// <summary>Not as it was asked for, or not fit for its work.</summary>
+    /// <summary>The item differs from its configuration or is unfit for its purpose.</summary>
     Fail,
 
-    /// <summary>There is something to judge, and it could not be looked at; <see cref="CheckLine.Reason"/> says why.</summary>
+    /// <summary>The check applies but could not run; <see cref="CheckLine.Reason"/> says why.</summary>
     Unknown,
 
-    /// <summary>Nothing to judge here; <see cref="CheckLine.Reason"/> says why.</summary>
+    /// <summary>The check does not apply; <see cref="CheckLine.Reason"/> says why.</summary>
     NotApplicable,
 }

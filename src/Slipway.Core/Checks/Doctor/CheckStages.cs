@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>When a check has something to say.</summary>
+/// <summary>The stages at which a check runs.</summary>
 [Flags]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckStages
@@ -10,24 +10,26 @@ public enum CheckStages
     None = 0,
 
     /// <summary>
-    /// The machine is in maintenance mode: a run is about to install it. Resources and disks are told then, from Talos 1.13 on
-    /// also the names in folders, but no file's content.
+    /// The machine is in maintenance mode, and a run is about to install it. Resources and disks can be read, and from Talos 1.13 on also
+    /// directory listings, but no file contents.
     /// </summary>
     BlankMachine = 1,
 
     /// <summary>A run is about to change a node that has a configuration. Problems that the run itself fixes do not belong here.</summary>
     BeforeChange = 2,
 
-    /// <summary>The node runs and is looked at for its own sake.</summary>
+    /// <summary>The node is running and is checked outside of a run.</summary>
     LiveNode = 4,
 
-    /// <summary>A run has just installed the machine, and nothing runs on it yet: what a blank machine could not tell.</summary>
+    /// <summary>
+    /// A run has just installed the machine, and no workload runs on it yet. Covers the facts that maintenance mode does not expose.
+    /// </summary>
     AfterInstall = 8,
 
-    /// <summary>A run has nothing left to do, and takes a last look.</summary>
+    /// <summary>The final checks at the end of a run.</summary>
     AfterRun = 16,
 
-    /// <summary>The node does its work.</summary>
+    /// <summary>The stages at which the node is in service.</summary>
     Running = LiveNode | AfterRun,
 
     Always = BlankMachine | BeforeChange | AfterInstall | Running,

@@ -4,19 +4,21 @@ using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>The checkup of some nodes: what <c>slipway doctor</c> tells.</summary>
+/// <summary>The results that <c>slipway doctor</c> reports for a set of nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DoctorReport
 {
-    /// <summary>Null when nodes were looked at without a spec.</summary>
+    /// <summary>The cluster's name; null if the nodes were checked without a spec.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>Cluster-wide results; empty when single nodes were asked for, or none stands yet.</summary>
+    /// <summary>Cluster-wide results; empty if only selected nodes were checked, or if the cluster does not exist yet.</summary>
     public IReadOnlyList<CheckLine> ClusterChecks { get; init; } = [];
 
     public required IReadOnlyList<NodeCheckup> Nodes { get; init; }
 
-    /// <summary>The verdict: what is wrong, worst first. When single nodes were asked for, it has only their conditions.</summary>
+    /// <summary>
+    /// The overall verdict: the problems found, worst first. If only selected nodes were checked, it has only their conditions.
+    /// </summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings
     {
@@ -30,7 +32,7 @@ public sealed record DoctorReport
 
     public int Failed => Count(CheckOutcome.Fail);
 
-    /// <summary>Checks that could not be made, those of the cluster among them.</summary>
+    /// <summary>The number of checks that could not run, including cluster-wide checks.</summary>
     public int Unknown => Count(CheckOutcome.Unknown);
 
     public int NotApplicable => Count(CheckOutcome.NotApplicable);
@@ -46,7 +48,7 @@ public sealed record NodeCheckup
 
     public required string Address { get; init; }
 
-    /// <summary>Null when neither a spec nor the node says.</summary>
+    /// <summary>The node's role; null if it is unknown.</summary>
     public string? Role { get; init; }
 
     public string? Talos { get; init; }

@@ -3,30 +3,30 @@ using System.ComponentModel;
 namespace Slipway.Core.Doctor;
 
 /// <summary>
-/// One thing that is looked at on a node. A check is pure: it names the files that it needs, somebody fetches them, and it judges
-/// what is there. To add one: put it into the list of its subject, in the folder Checks.
+/// One check of a node. A check is pure: it declares the files that it needs, the caller fetches them, and the check evaluates them. To add
+/// a check, put it into the list for its topic in the Checks folder.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class NodeCheck
 {
-    /// <summary>Such as <c>link.mtu</c>; stable, for scripts.</summary>
+    /// <summary>The check's ID, such as <c>link.mtu</c>. IDs are stable, because scripts use them.</summary>
     public abstract string Id { get; }
 
-    /// <summary>Why it matters, in one sentence.</summary>
+    /// <summary>Why the check matters, in one sentence.</summary>
     public abstract string Why { get; }
 
     public virtual CheckStages Stages => CheckStages.Running;
 
-    /// <summary>Whether a failure before the first change ends a run; false for what is bad but leaves the run a way.</summary>
+    /// <summary>True if a failure before the first change aborts a run; false for problems that still let the run proceed.</summary>
     public virtual bool EndsRun => true;
 
-    /// <summary>Folders of the node whose names are needed; they are listed before <see cref="Files"/> is asked.</summary>
+    /// <summary>Returns the node's folders that the check needs listed. They are listed before <see cref="Files"/> is called.</summary>
     public virtual IEnumerable<string> Folders(NodeSubject subject) => [];
 
-    /// <summary>Regular files of the node that are needed; /proc and /sys among them.</summary>
+    /// <summary>Returns the node's regular files that the check needs, including files in /proc and /sys.</summary>
     public virtual IEnumerable<string> Files(NodeSubject subject) => [];
 
-    /// <summary>At least one line for a node that runs.</summary>
+    /// <summary>Runs the check. Returns at least one result for a running node.</summary>
     public abstract IEnumerable<CheckLine> Evaluate(NodeSubject subject);
 
     protected CheckLine Pass(string expected, string got, string? of = null) => Line(CheckOutcome.Pass, expected, got, null, of);
@@ -49,7 +49,9 @@ public abstract class NodeCheck
 
     protected CheckLine Unknown(string reason, string? of = null) => CheckLine.Unknown(Id, reason, Why, of);
 
-    /// <summary>The line for a file that gives no text: <paramref name="absent"/> judges the one that is not there.</summary>
+    /// <summary>
+    /// Returns the result for a file without content: that of <paramref name="absent"/> if the file does not exist, or else unknown.
+    /// </summary>
     protected CheckLine Unread(string path, FileContent content, Func<CheckLine> absent, string? of = null) =>
         content.IsAbsent ? absent() : Unknown($"{path}: {content.Problem}", of);
 
@@ -61,7 +63,7 @@ public abstract class NodeCheck
         };
 }
 
-/// <summary>A check that is made of functions.</summary>
+/// <summary>A check that is defined by delegates.</summary>
 internal sealed class Check(
     string id,
     string why,

@@ -3,7 +3,7 @@ using Slipway.Core.Doctor.Checks;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>All that is looked at on a node, in the order in which it is told. The preflight of a run is the same list.</summary>
+/// <summary>All node checks, in the order in which they are reported. A run's preflight uses the same list.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeChecks
 {
@@ -24,6 +24,6 @@ public static class NodeChecks
 
     public static IEnumerable<NodeCheck> At(CheckStages stage) => All.Where(check => (check.Stages & stage) != 0);
 
-    /// <summary>Every line of every check that has something to say at the subject's stage; no check stops another.</summary>
+    /// <summary>Runs every check that applies at the subject's stage. A failed check does not stop the others.</summary>
     public static IReadOnlyList<CheckLine> Run(NodeSubject subject) => [.. At(subject.Stage).SelectMany(check => check.Evaluate(subject))];
 }

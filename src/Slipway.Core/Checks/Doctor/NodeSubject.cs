@@ -5,19 +5,17 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>
-/// One node as a check sees it: what is wanted of it and what was seen. Checks are functions of this and of nothing else.
-/// </summary>
+/// <summary>The desired and the observed state of one node. This is the only input of a check.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSubject
 {
     /// <summary>Keyed by the config, because a 'with' copy would keep an instance field even when it replaces the observation.</summary>
     private static readonly ConditionalWeakTable<Sensitive, NodeIntent> s_liveIntents = [];
 
-    /// <summary>Null when nodes are looked at without a spec.</summary>
+    /// <summary>The spec; null if the node is checked without one.</summary>
     public ClusterSpec? Spec { get; init; }
 
-    /// <summary>The node's part of the spec; without a spec only its name and address mean something.</summary>
+    /// <summary>The node's entry in the spec. Without a spec, only its name and address are meaningful.</summary>
     public required NodeSpec Node { get; init; }
 
     public required NodeIntent Intent { get; init; }
@@ -28,33 +26,35 @@ public sealed record NodeSubject
 
     public required CheckStages Stage { get; init; }
 
-    /// <summary>Number of differences from the desired config; null when no spec to compare with.</summary>
+    /// <summary>The number of differences from the desired config; null if there is no spec to compare with.</summary>
     public int? ConfigChanges { get; init; }
 
-    /// <summary>Runs a validator, or the RPC node beside one. Without a spec the label tells that a run gave the node.</summary>
+    /// <summary>
+    /// True if the node runs a validator or its accompanying RPC node. Without a spec, this is read from the node label that Slipway sets.
+    /// </summary>
     public bool IsValidator =>
         Spec is null
             ? Intent.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
             : ValidatorNodes.Contains(Node);
 
-    /// <summary>Slipway's filter shall run here: it guards validators.</summary>
+    /// <summary>True if Slipway's XDP filter should run on this node. The filter protects only validator nodes.</summary>
     public bool WantsFilter =>
         Spec is null ? Intent.ExtensionServices.Contains(FilterExtension.Name) : Spec.Xdp.Mode != FilterMode.Off && IsValidator;
 
-    /// <summary>Somebody wants the NIC's XDP hook: the filter, the validator itself, or Cilium.</summary>
+    /// <summary>True if the filter, the validator client or Cilium wants the NIC's XDP hook.</summary>
     public bool WantsXdp =>
         WantsFilter || ClientUsesXdp || Spec?.Cilium.Acceleration is AccelerationProfile.Native or AccelerationProfile.BestEffort;
 
-    /// <summary>Somebody wants it who does not run without it.</summary>
+    /// <summary>True if the validator client or Cilium cannot run without the XDP hook.</summary>
     public bool NeedsXdp => ClientUsesXdp || Spec?.Cilium.Acceleration == AccelerationProfile.Native;
 
-    /// <summary>The node does its work, and is looked at as a whole.</summary>
+    /// <summary>True if the node is in service, so that all checks of a running node apply.</summary>
     public bool Runs => (Stage & CheckStages.Running) != 0;
 
-    /// <summary>Null when there is no spec.</summary>
+    /// <summary>The Talos version in the spec; null without a spec.</summary>
     public ReleaseVersion? WantedTalos => Spec?.TalosOf(Node);
 
-    /// <summary>The MTU that the node's network is to have; null when nobody says.</summary>
+    /// <summary>The desired MTU of the node's network; null if neither the config nor the spec sets it.</summary>
     public int? WantedMtu => Intent.Links.GetValueOrDefault(MainLink?.Name ?? "")?.Mtu ?? Node.Interface?.Mtu ?? Spec?.Network.Mtu;
 
     /// <summary>
@@ -66,10 +66,10 @@ public sealed record NodeSubject
         ?? Seen.Links.FirstOrDefault(link => link.Addresses.Any(address => address.Split('/')[0] == Node.Address))
         ?? Seen.Links.FirstOrDefault(link => link is { IsPhysical: true, Up: true });
 
-    /// <summary>The main link and all that lies beneath it: the parent of a VLAN, the members of a bond or bridge.</summary>
+    /// <summary>The main link and its underlying links: the parent of a VLAN, and the members of a bond or bridge.</summary>
     public IReadOnlyList<LinkObservation> Hops => WithLower(MainLink);
 
-    /// <summary>The same for the link of the cluster's own traffic, where that is known.</summary>
+    /// <summary>The link for cluster traffic and its underlying links, if that link is known.</summary>
     internal IReadOnlyList<LinkObservation> ClusterHops =>
         WithLower(Find(Node.PrivateInterface) ?? Seen.Links.FirstOrDefault(link => link.Name == Intent.Network?.ClusterLink?.Name));
 
@@ -84,30 +84,37 @@ public sealed record NodeSubject
     internal NodeIntent? LiveIntent =>
         Seen.Config is { } config ? s_liveIntents.GetValue(config, live => NodeIntentReader.Read(live.Reveal())) : null;
 
-    /// <summary>The image that the node shall run; null when there is no spec.</summary>
+    /// <summary>The image that the node should run; null without a spec.</summary>
     internal NodeImage? Image => Spec is null ? null : NodeImage.Select(Spec, Node);
 
-    /// <summary>The wanted config has a disk key that Talos creates only with Secure Boot.</summary>
+    /// <summary>True if the desired config has a disk encryption key that Talos creates only with Secure Boot.</summary>
     internal bool EncryptionNeedsSecureBoot { get; init; }
 
-    /// <summary>False for a machine that has Talos on a disk. It keeps that system, and must be able to join its cluster again.</summary>
+    /// <summary>
+    /// True if the run installs Talos on the machine. A machine that already has Talos on a disk keeps it, and must be able to rejoin its
+    /// cluster.
+    /// </summary>
     internal bool GetsInstalled => !Runs && !Seen.Disks.Any(disk => disk.IsSystemDisk);
 
     private bool ClientUsesXdp => Node.Client is ValidatorClient.AgaveXdp or ValidatorClient.Firedancer;
 
     public FileContent File(string path) => Detail.Files.TryGetValue(path, out var content) ? content : FileContent.NotAsked;
 
-    /// <summary>Null when the folder is not there.</summary>
+    /// <summary>Returns the entries of a folder; null if the folder does not exist.</summary>
     public IReadOnlyList<string>? Folder(string path) => Detail.Folders.GetValueOrDefault(path);
 
-    /// <summary>The verdict on a file that gives no text: <paramref name="absent"/> if it is not there, else unknown.</summary>
+    /// <summary>
+    /// Returns the verdict for a file without content: <paramref name="absent"/> if the file does not exist, or else unknown.
+    /// </summary>
     internal Verdict Unread(string path, Verdict absent) =>
         File(path).IsAbsent ? absent : Verdict.Unknown($"{path}: {File(path).Problem}", absent.Subject);
 
     /// <summary>Chooses between two wordings of a fix, because most of Slipway's commands require a spec.</summary>
     internal string ChooseFix(string withSpec, string withoutSpec) => Spec is null ? withoutSpec : withSpec;
 
-    /// <summary>Returns the fix for whatever the node lacks because it did not boot the spec's image; null if it may have.</summary>
+    /// <summary>
+    /// Returns the fix for a problem caused by the node not running the spec's image; null if the node may be running that image.
+    /// </summary>
     internal string? SuggestWantedImage()
     {
         if (Image is not { } image || Seen is not { Talos: { } talos, Boot: { } boot })
@@ -158,7 +165,7 @@ public sealed record NodeSubject
         return hops;
     }
 
-    /// <summary>Judges each of <see cref="Nics"/>.</summary>
+    /// <summary>Runs a check for each of <see cref="Nics"/>.</summary>
     internal IEnumerable<Verdict> PerNic(Func<NodeSubject, LinkObservation, Verdict> judge) =>
         Nics.Select(nic => judge(this, nic)).DefaultIfEmpty(Verdict.NotApplicable("the node's traffic uses no physical link"));
 }

@@ -7,7 +7,7 @@ namespace Slipway.Core.Doctor;
 /// <summary>Builds the inputs of checks from facts that a run already has.</summary>
 internal static class NodeSubjects
 {
-    /// <param name="stage">When the node is not blank: a machine without a config is looked at as one.</param>
+    /// <param name="stage">The stage to use, unless the node is in maintenance mode, which always counts as a blank machine.</param>
     public static NodeSubject Create(DesiredState desired, NodeSpec node, NodeObservation seen, CheckStages stage)
     {
         var config = ConfigPlanner.Wanted(desired, node, seen).Reveal();
@@ -42,7 +42,7 @@ internal static class NodeSubjects
     private static int CountChanges(NodeObservation seen, string live, string wanted) =>
         ConfigDiff.Between(live, wanted).Count is > 0 and var count && !ImplicitSettings.AreOnlyDifference(seen, live, wanted) ? count : 0;
 
-    /// <summary>Creates the subject for a node that nobody wrote a spec for: it is judged by the config that it has.</summary>
+    /// <summary>Creates the subject for a node without a spec, which is checked against its own config.</summary>
     public static NodeSubject Create(NodeSpec node, NodeObservation seen) =>
         new()
         {

@@ -10,7 +10,10 @@ internal static class ConnectionVerdict
     public static Answer<Flow> NotFound(string command) =>
         new(command, null, "Hubble shows no verdict on this connection") { IsNotFound = true };
 
-    /// <param name="before">Flows from before the attempt. An earlier pod may have had the same address, and clocks may differ.</param>
+    /// <param name="before">
+    /// Flows from before the attempt, which are ignored. An earlier pod may have had the same address, and clock skew makes timestamps
+    /// unreliable.
+    /// </param>
     public static Answer<Flow> Find(Answer<FlowLog> before, Answer<FlowLog> after, IPAddress source, IPEndPoint target)
     {
         if (before.Value is null || after.Value is null)

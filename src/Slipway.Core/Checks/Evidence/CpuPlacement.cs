@@ -4,16 +4,16 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A placement says where a running validator is, by the kernel and by kubelet.</summary>
+/// <summary>The CPUs of a running validator, as reported by the kernel and by the kubelet.</summary>
 /// <param name="Allowed">The CPUs that the kernel lets its process use.</param>
 /// <param name="Requested">The whole CPUs that its container requests; 0 for a fraction or none.</param>
-/// <param name="Exclusive">The CPUs that kubelet keeps from all other containers for it.</param>
+/// <param name="Exclusive">The CPUs that the kubelet reserves exclusively for the validator's container.</param>
 internal sealed record CpuPlacement(CpuSet Allowed, int Requested, CpuSet Exclusive)
 {
     public const string KubeletState = "/var/lib/kubelet/cpu_manager_state";
 
     /// <summary>
-    /// This script for <c>sh -c</c> prints the CPU list of each process of Agave in the container. It needs no program of the image.
+    /// A script for <c>sh -c</c> that prints the CPU list of each Agave process in the container. It uses only shell builtins.
     /// </summary>
     public const string Script = """
         for file in /proc/[0-9]*/status; do
@@ -30,7 +30,7 @@ internal sealed record CpuPlacement(CpuSet Allowed, int Requested, CpuSet Exclus
     /// <summary>Reads the script's output; null when it has no list of CPUs.</summary>
     public static CpuSet? ReadAllowed(string output) => CpuSet.TryParse(output.Trim().Replace('\n', ','), out var cpus) ? cpus : null;
 
-    /// <summary>Reads the request, for which Kubernetes takes the limit when there is none.</summary>
+    /// <summary>Reads the container's CPU request. Kubernetes uses the limit if there is no request.</summary>
     public static int ReadRequested(PodView pod)
     {
         var resources = PodJson.FindContainer(pod.Spec)?["resources"];

@@ -3,7 +3,7 @@ using Slipway.Core.Evidence.Criteria;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>Everything that a cluster has to prove, in the order in which it is told.</summary>
+/// <summary>All criteria that 'slipway verify' checks, in the order in which they are reported.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CriteriaList
 {
@@ -21,7 +21,7 @@ public static class CriteriaList
     public static IReadOnlyList<EvidenceLine> Evaluate(ClusterAnswers answers) =>
         [.. s_areas.SelectMany(area => area.Criteria.Select(criterion => criterion.Evaluate(area.Area, answers)))];
 
-    /// <summary>The same, for the end of a run.</summary>
+    /// <summary>Evaluates the criteria for the end of a run, each with the effect of its failure on the run.</summary>
     internal static IEnumerable<(EvidenceLine Line, Weight Weight)> Weigh(ClusterAnswers answers) =>
         from area in s_areas
         from criterion in area.Criteria

@@ -1,14 +1,14 @@
 namespace Slipway.Core.Evidence;
 
-/// <summary>Something that was asked for, and how answers show whether it is so. Pure: it asks nobody.</summary>
-/// <param name="Id">Such as <c>policies.in-force</c>; stable, for scripts.</param>
-/// <param name="Asked">A sentence that is true when it is proven.</param>
+/// <summary>A requirement, and the function that evaluates it from query results. It is pure and makes no queries itself.</summary>
+/// <param name="Id">The criterion's ID, such as <c>policies.in-force</c>. IDs are stable, because scripts use them.</param>
+/// <param name="Asked">The requirement, as a statement that is true if the criterion is proven.</param>
 internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, IEnumerable<Proof>> Judge)
 {
-    /// <summary>What it means for a run that the criterion is false at its end.</summary>
+    /// <summary>Decides how a failure of this criterion at the end of a run affects the run.</summary>
     public Func<ClusterAnswers, Weight> AfterRun { get; init; } = _ => Weight.Binds;
 
-    /// <summary>True when its answers only repeat settings, so that it is configured at best.</summary>
+    /// <summary>True if the criterion only reads settings, so that its best result is "configured".</summary>
     public bool ReadsSettings { get; init; }
 
     public EvidenceLine Evaluate(string area, ClusterAnswers answers)
@@ -16,7 +16,7 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
         List<Proof> proofs = [.. ReadsSettings ? Judge(answers).Select(Proof.MarkConfigured) : Judge(answers)];
         if (proofs.Count == 0)
         {
-            // Nobody was asked, so nothing is known.
+            // No node was queried, so the result is unknown.
             proofs.Add(Proof.From(null, Verdict.Unknown("no node responded")));
         }
 
@@ -31,15 +31,15 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
     }
 }
 
-/// <summary>What a false criterion means for a run.</summary>
+/// <summary>How a failed criterion affects a run.</summary>
 internal enum Weight
 {
     /// <summary>The run fails.</summary>
     Binds,
 
-    /// <summary>The criterion can be false in a cluster that is as its spec asks.</summary>
+    /// <summary>The run only warns, because the criterion can fail in a cluster that matches its spec.</summary>
     Warns,
 
-    /// <summary>The run has a condition of its own for it.</summary>
+    /// <summary>The criterion is skipped, because the run checks it with a separate condition.</summary>
     JudgedApart,
 }

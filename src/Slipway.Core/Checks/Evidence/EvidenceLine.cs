@@ -3,11 +3,11 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A criterion and what became of it. Its names are those of the JSON that <c>verify -o json</c> prints.</summary>
+/// <summary>A criterion and its result. The property names are those in the output of <c>verify -o json</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EvidenceLine
 {
-    /// <summary>Such as <c>policies.in-force</c>; stable, for scripts.</summary>
+    /// <summary>The criterion's ID, such as <c>policies.in-force</c>. IDs are stable, because scripts use them.</summary>
     public required string Id { get; init; }
 
     public required string Area { get; init; }
@@ -17,30 +17,30 @@ public sealed record EvidenceLine
 
     public required EvidenceOutcome Outcome { get; init; }
 
-    /// <summary>True when it was asked for, but this run did not try it. Its outcome is "not applicable" then.</summary>
+    /// <summary>True if the criterion applies but was not tested in this run. Its outcome is then "not applicable".</summary>
     public bool Skipped => Outcome == EvidenceOutcome.NotApplicable && Proofs.Any(proof => proof.IsSkipped);
 
-    /// <summary>True when only settings speak for it. Its outcome is "proven" then.</summary>
+    /// <summary>True if only settings support the criterion. Its outcome is then "proven".</summary>
     [JsonInclude]
     internal bool Configured => Outcome == EvidenceOutcome.Proven && Proofs.All(proof => proof.Configured || proof.Outcome != Outcome);
 
-    /// <summary>At least one; the worst decided.</summary>
+    /// <summary>The proofs, at least one. The worst proof determines the outcome.</summary>
     public required IReadOnlyList<Proof> Proofs { get; init; }
 }
 
-/// <summary>How a criterion ended. The order is that in which one of them decides a line: the last wins.</summary>
+/// <summary>The outcome of a criterion, in order of precedence: among a criterion's proofs, the last value wins.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EvidenceOutcome
 {
-    /// <summary>The spec does not ask for it, this cluster cannot show it, or it was skipped.</summary>
+    /// <summary>The spec does not require the criterion, this cluster cannot demonstrate it, or it was skipped.</summary>
     NotApplicable,
 
-    /// <summary>Seen as it was asked for.</summary>
+    /// <summary>The observed state meets the requirement.</summary>
     Proven,
 
-    /// <summary>Could not be seen; that is no proof of anything.</summary>
+    /// <summary>The state could not be observed, which proves nothing either way.</summary>
     Unknown,
 
-    /// <summary>Seen, and not as it was asked for.</summary>
+    /// <summary>The observed state does not meet the requirement.</summary>
     Failed,
 }

@@ -13,23 +13,23 @@ public sealed record EvidenceReport
 
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>True when simulated machines answered: no outcome then says anything about real ones.</summary>
+    /// <summary>True for a simulated cluster, whose results say nothing about real machines.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Simulated { get; init; }
 
     /// <summary>The result in one sentence.</summary>
     public string Headline => Summarize(DescribeGap());
 
-    /// <summary>The headline above the eight criteria of success. It counts those, because the reader does not see the others.</summary>
+    /// <summary>The headline of the brief report. It counts only the eight success criteria, because that report shows no others.</summary>
     internal string BriefHeadline => Summarize(DescribeBriefGap());
 
-    /// <summary>Ids of the criteria that were asked for, and are unknown or were skipped.</summary>
+    /// <summary>The IDs of the applicable criteria that are unknown or were skipped.</summary>
     public IReadOnlyList<string> NotMeasured =>
         [.. Lines.Where(line => line.Skipped || line.Outcome == EvidenceOutcome.Unknown).Select(line => line.Id)];
 
     public required IReadOnlyList<EvidenceLine> Lines { get; init; }
 
-    /// <summary>The eight criteria of success, which follow from <see cref="Lines"/>.</summary>
+    /// <summary>The eight success criteria, derived from <see cref="Lines"/>.</summary>
     [JsonInclude]
     internal IReadOnlyList<SuccessLine> Success => [.. SuccessCriteria.All.Select(criterion => criterion.Evaluate(Lines))];
 
@@ -48,16 +48,16 @@ public sealed record EvidenceReport
 
     public int Skipped => Lines.Count(line => line.Skipped);
 
-    /// <summary>The one reason why nothing could be checked, with its next step; null when there is a cluster to ask.</summary>
+    /// <summary>Why nothing could be checked, with the next step; null if there is a cluster to query.</summary>
     internal string? Obstacle { get; init; }
 
-    /// <summary>True when there are policies, and they only report.</summary>
+    /// <summary>True if network policies are enabled and in audit mode.</summary>
     internal bool IsAudit { get; init; }
 
     /// <summary>True if the spec wants no XDP filter.</summary>
     internal bool IsFilterOff { get; init; }
 
-    /// <summary>What the XDP filter does against a flood, for each group of nodes that answered alike.</summary>
+    /// <summary>The XDP filter's flood protection, for each group of nodes with the same result.</summary>
     internal IEnumerable<Proof> FilterProofs =>
         Lines.Where(line => line.Id == FilterCriteria.Protection).SelectMany(line => line.Proofs).Where(proof => proof.Nodes.Count > 0);
 

@@ -2,22 +2,25 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A <see cref="Verdict"/> on one answer, in the words of <c>verify</c>.</summary>
-/// <param name="Value">The part of the answer that shows it.</param>
+/// <summary>A <see cref="Verdict"/> on one query result, in the terms of <c>verify</c>.</summary>
+/// <param name="Value">The part of the query result that supports the outcome.</param>
 /// <param name="Fix">Suggested fix; null when nothing is to be done.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix = null)
 {
-    /// <summary>How many of what the value names; null when it is no number. It differs between nodes that are otherwise alike.</summary>
+    /// <summary>
+    /// The count of what the value describes; null if the value is not a quantity. It may differ between nodes whose findings are otherwise
+    /// equal.
+    /// </summary>
     public double? Amount { get; init; }
 
     /// <summary>The items that the value counts, each with its reason.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
-    /// <summary>Asked for, but this run did not try it.</summary>
+    /// <summary>True if the criterion applies but was not tested in this run.</summary>
     internal bool IsSkipped { get; init; }
 
-    /// <summary>The question was put, and no answer came that could be read.</summary>
+    /// <summary>True if the query was sent but returned no readable response.</summary>
     internal bool IsUnanswered { get; init; }
 
     public static Finding Proven(string value) => new(EvidenceOutcome.Proven, value);
@@ -51,7 +54,7 @@ public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix 
     /// <summary>Proven when <paramref name="isProven"/>, else failed.</summary>
     public static Finding From(bool isProven, string value, string fix) => isProven ? Proven(value) : Failed(value, fix);
 
-    /// <summary>Whether both say the same, whatever the amounts.</summary>
+    /// <summary>True if both findings are equal, ignoring their amounts.</summary>
     public bool Equals(Finding? other) =>
         other is not null
         && (Outcome, Value, Fix, Amount is null) == (other.Outcome, other.Value, other.Fix, other.Amount is null)

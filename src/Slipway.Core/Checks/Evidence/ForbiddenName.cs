@@ -2,13 +2,13 @@ using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A DNS name that the spec's policies refuse to Jupiter's pods, to try whether they do.</summary>
+/// <summary>Finds a DNS name that the spec's policies deny to Jupiter's pods, for testing those policies.</summary>
 internal static class ForbiddenName
 {
-    /// <summary>Names that exist as long as DNS does, with different ends: somebody may allow all of <c>*.com</c>.</summary>
+    /// <summary>Permanently registered names under different top-level domains, because a spec may allow all of <c>*.com</c>.</summary>
     private static readonly string[] s_names = ["example.com", "example.org", "example.net", "www.iana.org"];
 
-    /// <returns>Null when the policies allow all of them.</returns>
+    /// <returns>A denied name; null if the policies allow all candidates.</returns>
     public static string? Find(DesiredState desired)
     {
         var policies = new PolicySimulation(desired.Policies);

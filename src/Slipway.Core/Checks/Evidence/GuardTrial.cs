@@ -7,17 +7,17 @@ using Slipway.Core.Probes;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A load test of one node's filter. In mode guard, a pod on the node causes packet loss to arm the guard. Meanwhile, a pod on another node
+/// A load test of one node's XDP filter. In guard mode, a pod on the node causes packet loss to arm the guard, while a pod on another node
 /// sends the load of the <see cref="PriorityTrial"/>. If that load would be unsafe, the pod instead exceeds the unknown senders' rate limit
 /// for new RPC connections, the only limit that is low on every node.
 /// </summary>
 /// <param name="Sent">Connections that the test pod opened; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
 {
-    /// <summary>Twice the default limit of unknown senders.</summary>
+    /// <summary>Twice the default rate limit for unknown senders.</summary>
     private const int ConnectionsPerSecond = 6000;
 
-    /// <summary>Long enough for the guard to arm, but no longer: each connection that passes is an event of Cilium.</summary>
+    /// <summary>Just long enough to arm the guard, because each connection that passes causes a Cilium event.</summary>
     private const int KnockSeconds = 3;
 
     /// <summary>The duration of the load. The guard stays armed for 10 seconds.</summary>
@@ -28,19 +28,22 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     public const string TryFromOutside =
         "pods reach this node by an unguarded NIC, or with their node's address: try it from outside the cluster";
 
-    /// <summary>The number of datagrams that the test pod sent; null when no safe load exceeds its limit.</summary>
+    /// <summary>The number of datagrams that the test pod sent; null if no safe load exceeds the rate limit.</summary>
     public long? Datagrams { get; init; }
 
-    /// <summary>The number of datagrams that the trial itself lost on the node, to arm the guard.</summary>
+    /// <summary>The number of datagrams that the test deliberately lost on the node to arm the guard.</summary>
     public long Overflowed { get; init; }
 
-    /// <summary>The number of other packets that the node lost outside the filter; null when the agent does not tell.</summary>
+    /// <summary>The number of other packets that the node lost outside the filter; null if the agent does not report it.</summary>
     public long? LostElsewhere => After.Observation?.Lost?.Sum() - Before.Observation?.Lost?.Sum() - Overflowed;
 
-    /// <summary>For a pod in the node's own network. The guard arms only for a socket on one of the validator's ports.</summary>
+    /// <summary>
+    /// Returns the command that overflows a socket from a host-network pod. The guard arms only for a socket on one of the validator's
+    /// ports.
+    /// </summary>
     public static ProbeCommand Overflow(PolicySpec policies) => ProbeCommand.Overflow(policies.Gossip.First, policies.Gossip.Last);
 
-    /// <summary>For a pod on another node.</summary>
+    /// <summary>Returns the command that opens RPC connections from a pod on another node.</summary>
     public static ProbeCommand Knock(PolicySpec policies, IPAddress node) =>
         ProbeCommand.Knock(node, policies.Rpc.First, ConnectionsPerSecond, KnockSeconds);
 
@@ -51,7 +54,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             ? "with a tunnel, pod traffic arrives from node addresses, which the filter does not treat as unknown senders"
         : null;
 
-    /// <summary>Why the guard cannot, or must not, be armed now; null when it may.</summary>
+    /// <summary>Returns why the guard cannot or must not be armed now, or null.</summary>
     public static string? FindObstacle(FilterStatus status) =>
         status.DecideProtection() switch
         {
@@ -71,7 +74,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     }
 
     /// <summary>Checks that the guard armed and dropped the test pod's excess packets.</summary>
-    /// <param name="hasOwnLimits">The spec changes limits, so that the trial may have stayed below them.</param>
+    /// <param name="hasOwnLimits">True if the spec overrides the rate limits, so that the test may have stayed below them.</param>
     public Verdict JudgeStranger(bool hasOwnLimits)
     {
         var (count, sent) = Datagrams is { } datagrams
@@ -80,7 +83,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var seen = Count(IsTestTraffic);
         var dropped = Count(counter => IsTestTraffic(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
 
-        // Only the datagram load adapts to the active limits. Agents before 0.7.0 raise the limit for rpc with a stale table.
+        // Only the datagram load adapts to the active rate limits. Agents before 0.7.0 raise the RPC limit when the stake table is stale.
         var hasRaisedLimit = hasOwnLimits || Before is { LimitsWithoutStake: false, Stake.Stale: not null };
         var mayBeWithinLimit = hasRaisedLimit || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
         if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)
@@ -126,7 +129,9 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             _ => null,
         };
 
-    /// <summary>Checks the packet loss of real staked senders. A pod could only act as one by spoofing its address.</summary>
+    /// <summary>
+    /// Checks the packet loss of real staked senders. A test pod could act as a staked sender only by spoofing its address.
+    /// </summary>
     public Verdict JudgeStakeholders()
     {
         var seen = Count(counter => counter.Group == "Staked");
@@ -151,17 +156,23 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         return Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a rate limit");
     }
 
-    /// <summary>The trial floods no pool of staked senders, so their packets that would be dropped count as lost too.</summary>
+    /// <summary>
+    /// True if the counter counts lost packets. The test does not exhaust the staked senders' shared rate limit, so their "would drop"
+    /// packets count as lost too.
+    /// </summary>
     public static bool IsLoss(FilterCounter counter) => counter is { Verdict: "Drop" } or { Group: "Staked", Verdict: "WouldDrop" };
 
     public static string Number(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>Sums the growth of these counters during the trial.</summary>
+    /// <summary>Sums the increase of the matching counters during the test.</summary>
     public long Count(Func<FilterCounter, bool> which) => Sum(After, which) - Sum(Before, which);
 
     private bool IsEnforced => Before.Mode == FilterMode.Enforce;
 
-    /// <summary>The load alone can arm the guard, which does not show that the agent sees packet loss.</summary>
+    /// <summary>
+    /// True if the filter is in enforce mode, or if packet loss armed the guard. Arming by load alone does not show that the agent detects
+    /// packet loss.
+    /// </summary>
     private bool HasArmed =>
         IsEnforced || (After.Guard?.ArmsByLoss ?? After.Guard?.Arms) > (Before.Guard?.ArmsByLoss ?? Before.Guard?.Arms);
 

@@ -6,18 +6,18 @@ using Slipway.Core.Flows;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>All that was asked on one node: of its Cilium agent, of its packet filter and of Talos.</summary>
+/// <summary>The results of all queries to one node's Cilium agent, XDP filter and Talos API.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeAnswers
 {
-    /// <summary>Its name in the spec.</summary>
+    /// <summary>The node's name in the spec.</summary>
     public required string Node { get; init; }
 
     public Answer<CiliumAgentStatus> Status { get; init; } = Answer.NotAsked<CiliumAgentStatus>();
 
     internal Answer<AgentSettings> Settings { get; init; } = Answer.NotAsked<AgentSettings>();
 
-    /// <summary>Endpoint policy of the node itself, as far as Cilium judges its packets.</summary>
+    /// <summary>The policy state of the node's host endpoint in Cilium.</summary>
     public Answer<IReadOnlyList<EndpointPolicy>> Host { get; init; } = Answer.NotAsked<IReadOnlyList<EndpointPolicy>>();
 
     public Answer<IReadOnlyList<HealthProbe>> Health { get; init; } = Answer.NotAsked<IReadOnlyList<HealthProbe>>();
@@ -29,10 +29,10 @@ public sealed record NodeAnswers
 
     public Answer<IReadOnlyList<QueueDiscipline>> Queues { get; init; } = Answer.NotAsked<IReadOnlyList<QueueDiscipline>>();
 
-    /// <summary>As Talos reports them.</summary>
+    /// <summary>The node's links, as Talos reports them.</summary>
     internal IReadOnlyList<LinkObservation> Links { get; init; } = [];
 
-    /// <summary>What the filter did when the node was observed; null for a node that is not a validator node.</summary>
+    /// <summary>The XDP filter's protection when the node was observed; null if it is not a validator node.</summary>
     internal FilterProtection? Protection { get; init; }
 
     /// <summary>The newest flows that a policy refused, or would have refused.</summary>
@@ -45,16 +45,16 @@ public sealed record NodeAnswers
     /// <summary>Size of the file that Hubble writes flows to, in bytes.</summary>
     public Answer<string> ExportSize { get; init; } = Answer.NotAsked<string>();
 
-    /// <summary>Two words of the packet filter's agent, some seconds apart; the second may be missing.</summary>
+    /// <summary>Two status samples from the XDP filter's agent, a few seconds apart; the second may be missing.</summary>
     public Answer<IReadOnlyList<FilterStatus>> Filter { get; init; } = Answer.NotAsked<IReadOnlyList<FilterStatus>>();
 
     /// <summary>True if no validator was seen to run on the node. Checked only where the filter has a stake source.</summary>
     internal bool IsValidatorAbsent { get; init; }
 
-    /// <summary>Null when the node's guard was not to be provoked.</summary>
+    /// <summary>The result of --provoke-guard; null if it was not requested for this node.</summary>
     internal Answer<GuardTrial>? Trial { get; init; }
 
-    /// <summary>Null when the node has no CPU layout, or no validator runs on it.</summary>
+    /// <summary>The validator's CPUs; null if the node has no CPU layout or runs no validator.</summary>
     internal Answer<CpuPlacement>? ValidatorCpus { get; init; }
 
     /// <summary>Results of 'slipway doctor' for the node.</summary>

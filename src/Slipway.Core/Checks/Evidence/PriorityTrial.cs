@@ -7,26 +7,30 @@ using Slipway.Core.Probes;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// In this part of a <see cref="GuardTrial"/> the stranger sends too much by UDP, and the strangers' loss is compared with that of the
-/// real staked senders. It uses the gossip port, which has the lowest limit and carries no shreds.
+/// The part of a <see cref="GuardTrial"/> in which a test pod exceeds its UDP rate limit. It compares the packet loss of unknown senders
+/// with that of the real staked senders. It uses the gossip port, which has the lowest limit and carries no shreds.
 /// </summary>
 internal static class PriorityTrial
 {
-    /// <summary>A trial must not become a flood of a validator that votes. Agave's queue of gossip takes more, and gets half.</summary>
+    /// <summary>
+    /// The maximum test rate, so that a test never floods a voting validator. Agave's gossip queue can handle more, and receives only half
+    /// of the load.
+    /// </summary>
     private const int MaxPerSecond = 100_000;
 
     /// <summary>
-    /// Twice a configured per-source limit may be far below the pool. With this much more, the filter rejects enough to see a flood.
+    /// Extra packets per second, so that the filter rejects enough to detect a flood. Twice a configured per-source limit may be far below
+    /// the shared rate limit.
     /// </summary>
     private const int FloodMargin = 10_000;
 
     private const int FewestStaked = 100;
     private const double MaxStakedLoss = 0.001;
 
-    /// <summary>The pod should lose half of its packets.</summary>
+    /// <summary>The minimum share of its packets that the test pod must lose. It is expected to lose half.</summary>
     private const double MinPodLoss = 0.1;
 
-    /// <summary>Plans a load of twice what the filter delivers of one stranger; null when that would be too much.</summary>
+    /// <summary>Plans a load of twice what the filter delivers from one unknown sender; null if that load would be unsafe.</summary>
     public static ProbeCommand? PlanLoad(PortLimits tables, IPAddress node, bool hasQuarantine)
     {
         var gossip = tables.Ports?.FirstOrDefault(port => port is { Protocol: "udp", Role: "Gossip" or "Guarded" });
@@ -79,7 +83,7 @@ internal static class PriorityTrial
             return Verdict.Fail($"a pod sent twice its rate limit, but {both}", GuardTrial.Status);
         }
 
-        // Nobody knows whose packets a full ring or socket lost, so all of them may have been staked.
+        // The senders of packets lost in a full ring or socket are unknown, so assume that all were staked.
         return trial.LostElsewhere switch
         {
             null => Verdict.Unknown("not measured: the agent does not report the node's own losses", fix: GuardTrial.Status),
@@ -91,7 +95,9 @@ internal static class PriorityTrial
         };
     }
 
-    /// <summary>A quarantined packet is delivered, so it is no loss.</summary>
+    /// <summary>
+    /// Counts the lost and the total UDP packets of a sender group. Quarantined packets are delivered, so they do not count as lost.
+    /// </summary>
     private static Loss CountLoss(GuardTrial trial, string group) =>
         new(
             trial.Count(cell => cell.Group == group && GuardTrial.IsLoss(cell) && IsUdp(cell)),

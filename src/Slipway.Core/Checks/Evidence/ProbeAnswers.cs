@@ -12,10 +12,10 @@ public sealed record ProbeAnswers
     /// <summary>An external host that validators and Jupiter pods need.</summary>
     public const string OutsideName = "api.mainnet-beta.solana.com";
 
-    /// <summary>From a pod to one on another node.</summary>
+    /// <summary>A connection from a pod to a pod on another node.</summary>
     public Answer<AnswerReport> Pod { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>The same by the pod's Service.</summary>
+    /// <summary>A connection to the same pod through its Service.</summary>
     public Answer<AnswerReport> Service { get; init; } = Answer.NotAsked<AnswerReport>();
 
     /// <summary>Null if the DSR path cannot be probed in this cluster.</summary>
@@ -24,44 +24,44 @@ public sealed record ProbeAnswers
     /// <summary>A packet as large as the MTU, to a pod on another node.</summary>
     public Answer<AnswerReport> LargePacket { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>A name of the cluster.</summary>
+    /// <summary>A DNS lookup of a cluster-internal name.</summary>
     public Answer<AnswerReport> ClusterName { get; init; } = Answer.NotAsked<AnswerReport>();
 
     public Answer<AnswerReport> Outside { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary><see cref="ForbiddenName"/>, by a pod that may ask for it.</summary>
+    /// <summary>A lookup of the <see cref="ForbiddenName"/> from a pod that may resolve it.</summary>
     public Answer<AnswerReport> FreeLookup { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>The same by a pod with Jupiter's labels.</summary>
+    /// <summary>A lookup of the forbidden name from a pod with Jupiter's labels.</summary>
     public Answer<AnswerReport> JupiterLookup { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>A name of the cluster, which that pod may ask for.</summary>
+    /// <summary>A lookup of a cluster-internal name from a pod with Jupiter's labels, which the policies allow.</summary>
     internal Answer<AnswerReport>? JupiterClusterName { get; init; }
 
-    /// <summary>The RPC on the first validator's node, by a pod with Jupiter's labels.</summary>
+    /// <summary>An RPC call to the first validator node from a pod with Jupiter's labels.</summary>
     public Answer<AnswerReport> JupiterRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>Hubble's verdict on that connection.</summary>
+    /// <summary>Hubble's verdict on the connection of <see cref="JupiterRpc"/>.</summary>
     public Answer<Flow> JupiterFlow { get; init; } = Answer.NotAsked<Flow>();
 
-    /// <summary>The same by a pod without them.</summary>
+    /// <summary>A connection to the same RPC port from a pod without Jupiter's labels.</summary>
     public Answer<AnswerReport> StrangerRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>Hubble's verdict on that connection.</summary>
+    /// <summary>Hubble's verdict on the connection of <see cref="StrangerRpc"/>.</summary>
     public Answer<Flow> StrangerFlow { get; init; } = Answer.NotAsked<Flow>();
 
-    /// <summary>Why that node refused Jupiter's pod.</summary>
+    /// <summary>Why the first validator node refused the connection from Jupiter's pod.</summary>
     internal RpcRefusal Refusal { get; init; }
 
-    /// <summary>The same attempts at the other validators' nodes.</summary>
+    /// <summary>The RPC tests against the other validator nodes.</summary>
     internal IReadOnlyList<RpcTrial> OtherNodes { get; init; } = [];
 
     internal IReadOnlyList<RpcServiceCall> RpcServices { get; init; } = [];
 
-    /// <summary>One for each node on which a policy was to refuse a connection.</summary>
+    /// <summary>One trace for each node on which a policy was expected to deny a connection.</summary>
     internal IReadOnlyList<RefusalTrace> Traces { get; init; } = [];
 
-    /// <summary>When no probe could be placed: the first question shows why.</summary>
+    /// <summary>Creates the results for when no probe pod could be placed. The first result carries the reason.</summary>
     public static ProbeAnswers Failed(string problem)
     {
         var other = new Answer<AnswerReport>("slipway-probe", null, "no probe pod could be placed, see above");
@@ -85,7 +85,7 @@ public sealed record ProbeAnswers
 /// <summary>The result of a SYN from one node to a NodePort on a second node, with the backend pod on a third.</summary>
 internal sealed record NodePortProbe(string Sender, string Entry, string Backend, Answer<AnswerReport> Answer);
 
-/// <summary>These are the attempts of Jupiter's pod and of another pod at one node's RPC, each with Hubble's verdict.</summary>
+/// <summary>The connections to one node's RPC from Jupiter's pod and from another pod, each with Hubble's verdict.</summary>
 internal sealed record RpcTrial(
     string Node,
     Answer<AnswerReport> Jupiter,
@@ -95,19 +95,19 @@ internal sealed record RpcTrial(
     RpcRefusal Refusal
 );
 
-/// <summary>This is a connection that a node's policies were to refuse, as Hubble shows it and as the flow log keeps it.</summary>
+/// <summary>A connection that a node's policies were expected to deny, as it appears in Hubble and in the flow log.</summary>
 internal sealed record RefusalTrace(string Node, Answer<Flow> Shown, Answer<Flow> Kept)
 {
     public bool IsAllowed => Shown.Value?.Verdict == FlowVerdict.Forwarded;
 }
 
-/// <summary>This is a call of Jupiter's pod through the Service of a validator's RPC.</summary>
+/// <summary>A call from Jupiter's pod through a validator's RPC Service.</summary>
 internal sealed record RpcServiceCall(string Service, Answer<AnswerReport> Answer, bool HasReadyPod);
 
-/// <summary>This says why nothing listens at a node's RPC port, as seen from inside the node.</summary>
+/// <summary>Why a node's RPC port refuses connections, as determined from inside the node.</summary>
 internal enum RpcRefusal
 {
-    /// <summary>A validator may run there, and does not answer.</summary>
+    /// <summary>A validator may be running on the node, but does not respond.</summary>
     Unexplained,
 
     NoValidator,

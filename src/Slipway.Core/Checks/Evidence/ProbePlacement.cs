@@ -9,7 +9,10 @@ internal sealed record ProbePlacement
     /// <summary>Tests DNS, Services and egress. Prefers a validator node, whose firewalls can cut off its own pods.</summary>
     public required NodeSpec Client { get; init; }
 
-    /// <summary>Shares the client's node only in a single-node cluster: local traffic proves nothing about the network.</summary>
+    /// <summary>
+    /// The pod that the client connects to. It shares the client's node only in a single-node cluster, because local traffic does not test
+    /// the network.
+    /// </summary>
     public required NodeSpec Server { get; init; }
 
     public required NodeSpec Jupiter { get; init; }

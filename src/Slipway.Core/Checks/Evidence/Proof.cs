@@ -5,18 +5,18 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A finding with the command that anybody can repeat to see the same.</summary>
+/// <summary>A finding, with the command that reproduces it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proof
 {
     public required EvidenceOutcome Outcome { get; init; }
 
-    /// <summary>Null where nothing was asked.</summary>
+    /// <summary>The command that reproduces the finding; null if no query was made.</summary>
     public string? Command { get; init; }
 
     public required string Value { get; init; }
 
-    /// <summary>Nodes that answered so; empty for what is asked of the cluster.</summary>
+    /// <summary>The nodes with this result; empty for a cluster-wide query.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
     /// <summary>The items that the value counts, each with its reason.</summary>
@@ -24,7 +24,7 @@ public sealed record Proof
 
     public string? Fix { get; init; }
 
-    /// <summary>True when the answer only repeats a setting, and its effect was not seen. The outcome is "proven" then.</summary>
+    /// <summary>True if the result only reflects a setting whose effect was not observed. The outcome is then "proven".</summary>
     [JsonInclude]
     internal bool Configured { get; init; }
 
@@ -34,15 +34,15 @@ public sealed record Proof
 
     public static Proof From(string? command, Finding finding) => From(command, finding, [finding], []);
 
-    /// <summary>Builds the proof for something that is asked of the cluster as a whole.</summary>
+    /// <summary>Builds the proof for a cluster-wide query.</summary>
     public static Proof From<T>(Answer<T> answer, Func<T, Finding> judge)
         where T : class => From(answer.Command, Judge(answer, judge));
 
-    /// <summary>One proof for all nodes that answered the same, in the nodes' order.</summary>
+    /// <summary>Builds one proof for each group of nodes with the same result, in the nodes' order.</summary>
     public static IEnumerable<Proof> PerNode<T>(IEnumerable<NodeAnswers> nodes, Func<NodeAnswers, Answer<T>> answer, Func<T, Finding> judge)
         where T : class => PerNode(nodes, answer, (_, value) => judge(value));
 
-    /// <param name="judge">By what is wanted of this very node.</param>
+    /// <param name="judge">Evaluates a result against the desired state of its node.</param>
     public static IEnumerable<Proof> PerNode<T>(
         IEnumerable<NodeAnswers> nodes,
         Func<NodeAnswers, Answer<T>> answer,
@@ -82,7 +82,7 @@ public sealed record Proof
     internal static IEnumerable<Proof> Group(IEnumerable<(string Node, string? Command, Verdict Verdict)> verdicts) =>
         Group(verdicts.Select(found => (found.Node, found.Command, Finding.From(found.Verdict))));
 
-    /// <summary>An answer that could not be had, or read, is unknown.</summary>
+    /// <summary>Evaluates a query result. A missing or unreadable result is unknown.</summary>
     private static Finding Judge<T>(Answer<T> answer, Func<T, Finding> judge)
         where T : class => answer.Value is { } value ? judge(value) : Unanswered(answer);
 

@@ -1,12 +1,16 @@
 namespace Slipway.Core.Evidence;
 
-/// <summary>Finds bad answers that may only be old: Cilium's probes and Hubble's relay notice minutes later that a node is back.</summary>
+/// <summary>
+/// Finds failures that may only be stale. Cilium's health probes and Hubble Relay take minutes to notice that a node has recovered.
+/// </summary>
 internal static class StaleAnswers
 {
     /// <summary>Hubble's relay backs off for up to 144 s.</summary>
     private static readonly TimeSpan s_reconnecting = TimeSpan.FromMinutes(3);
 
-    /// <returns>The first of them; null when waiting cannot help, as with a node that is down or an agent that does not answer.</returns>
+    /// <returns>
+    /// A description of the first such failure; null if waiting cannot help, as with a node that is down or an agent that does not respond.
+    /// </returns>
     public static string? Find(ClusterAnswers answers, ClusterObservation cluster)
     {
         var registered = answers.Desired.ActiveNodes.ToDictionary(node => node.Name, cluster.NodeFor);

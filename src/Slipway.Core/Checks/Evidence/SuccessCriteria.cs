@@ -2,7 +2,7 @@ using Slipway.Core.Evidence.Criteria;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>These eight criteria of success sum up a report of <c>verify</c>. Each follows from its lines.</summary>
+/// <summary>The eight success criteria that summarize a <c>verify</c> report. Each is derived from the report's lines.</summary>
 internal static class SuccessCriteria
 {
     public static IReadOnlyList<SuccessCriterion> All { get; } =
@@ -72,7 +72,7 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
                 { Outcome: EvidenceOutcome.Failed } => SuccessOutcome.Failed,
                 null or { Outcome: EvidenceOutcome.Unknown } => SuccessOutcome.NotMeasured,
                 var line when line.Proofs.Any(proof => proof.IsSkipped) => SuccessOutcome.NotMeasured,
-                // The filter must protect every node, and the line shows only the best of them.
+                // The filter must protect every node, but the line's outcome is "proven" as soon as one node is protected.
                 { Id: FilterCriteria.Protection, Proofs: var proofs }
                     when proofs.Any(proof => proof.Outcome == EvidenceOutcome.NotApplicable) => SuccessOutcome.NotSetUp,
                 { Outcome: EvidenceOutcome.Proven } => SuccessOutcome.Proven,
@@ -81,18 +81,18 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
     }
 }
 
-/// <summary>This is a criterion of success with its result, as <c>verify -o json</c> prints it.</summary>
+/// <summary>A success criterion with its result, as <c>verify -o json</c> prints it.</summary>
 /// <param name="DecidedBy">Ids of the lines from which the outcome follows.</param>
 internal sealed record SuccessLine(string Id, string Asked, SuccessOutcome Outcome, IReadOnlyList<string> DecidedBy);
 
-/// <summary>A criterion of success ends in one of these ways. Where its lines differ, the last one in this order wins.</summary>
+/// <summary>The outcome of a success criterion, in order of precedence: if its lines differ, the last value wins.</summary>
 internal enum SuccessOutcome
 {
     Proven,
 
     NotMeasured,
 
-    /// <summary>The spec does not ask for it, as with policies in audit mode.</summary>
+    /// <summary>The spec does not enable the feature, as with policies in audit mode.</summary>
     NotSetUp,
 
     Failed,

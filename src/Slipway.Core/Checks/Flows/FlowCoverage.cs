@@ -4,17 +4,17 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Flows;
 
-/// <summary>How much of the span that was asked for one node's flows cover. An empty list of flows proves nothing without it.</summary>
+/// <summary>How much of the requested time span one node's flows cover. Without this, an empty list of flows proves nothing.</summary>
 /// <param name="Source"><c>log</c> or <c>buffer</c>.</param>
-/// <param name="Seconds">Back from now, without a known break.</param>
+/// <param name="Seconds">The covered span, counted back from now, without a known gap.</param>
 /// <param name="Discarded">Events that never became flows; null when unknown.</param>
 internal sealed record FlowCoverage(string Node, string Source, long Seconds, long? Discarded)
 {
     public const string Log = "log";
     public const string Buffer = "buffer";
 
-    /// <summary>Judges the answers of one node.</summary>
-    /// <returns>No gaps only when all that the node refused in the span is known.</returns>
+    /// <summary>Computes the coverage of one node from its agent's responses.</summary>
+    /// <returns>The coverage and its gaps. There are no gaps only if every denied packet in the span is known.</returns>
     public static (FlowCoverage Coverage, IReadOnlyList<FlowGap> Gaps) Judge(FlowAnswers answers, TimeSpan asked, ValueReader values)
     {
         var gaps = new List<FlowGap>();
@@ -26,13 +26,14 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
         }
         else if (covered < asked)
         {
-            // Nothing is recorded while an agent restarts, and its counters of lost events begin anew.
+            // Nothing is recorded while an agent restarts, and its lost event counters are reset.
             var isYoung = covered == uptime;
             var cause = isYoung ? "the Cilium agent has no flows from before its start" : answers.Reach!.Cause;
             Add($"only the last {Describe(covered)} of {Describe(asked)} are covered: {cause}", isCaveat: isYoung);
         }
 
-        // The label is "events" (Cilium: pkg/maps/ratelimitmap). The ring buffer loses flows only for a reader that is too slow.
+        // The wanted samples have the usage label "events" (Cilium: pkg/maps/ratelimitmap). Ring buffer losses are ignored, because they
+        // affect only a slow reader.
         var limited = Sum(answers.RateLimited, sample => sample.Label("usage") != "icmpv6");
         limited ??= values.Integer("bpf/events/default/rateLimit") > 0 ? null : 0;
         var lost = Sum(answers.Lost, sample => sample.Label("source") != "hubble_ring_buffer");
@@ -66,7 +67,7 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
         void Add(string text, bool isCaveat = false) => gaps.Add(new FlowGap(answers.Node, text, isCaveat));
     }
 
-    /// <summary>Rounds down: no more is claimed than was seen.</summary>
+    /// <summary>Formats a span, rounding down so that the coverage is never overstated.</summary>
     public static string Describe(TimeSpan span) => DurationText.Format(span);
 
     private static string Describe(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
@@ -75,8 +76,8 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
         (long?)metrics.Value?.Where(which).Sum(sample => sample.Value);
 }
 
-/// <summary>The answers of one agent about its record of flows.</summary>
-/// <param name="Reach">Null when the source holds all since the agent started, or all that was asked for.</param>
+/// <summary>One agent's responses about its recorded flows.</summary>
+/// <param name="Reach">The limit of the source; null if it has all flows since the agent started, or all that were requested.</param>
 internal sealed record FlowAnswers(
     string Node,
     string Source,
@@ -86,14 +87,16 @@ internal sealed record FlowAnswers(
     Answer<IReadOnlyList<MetricSample>> Lost
 );
 
-/// <summary>How far back a source of flows reaches, and why no further.</summary>
+/// <summary>How far back a source of flows goes, and the reason for that limit.</summary>
 internal sealed record FlowReach(TimeSpan Span, string Cause)
 {
     public TimeSpan Span { get; } = Span > TimeSpan.Zero ? Span : TimeSpan.Zero;
 }
 
 /// <summary>A reason why refused packets of a node may be missing.</summary>
-/// <param name="IsCaveat">True for what holds of many a healthy node for a long time: a young agent, or losses of unknown age.</param>
+/// <param name="IsCaveat">
+/// True for a gap that is common and long-lasting on healthy nodes: a recently started agent, or event losses of unknown age.
+/// </param>
 internal sealed record FlowGap(string Node, string Text, bool IsCaveat = false)
 {
     public override string ToString() => $"{Node}: {Text}";

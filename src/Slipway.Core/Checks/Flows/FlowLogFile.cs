@@ -5,19 +5,19 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Flows;
 
-/// <summary>The file in which an agent keeps refused flows, with the older files that it was rotated to.</summary>
-/// <param name="Setting">Where the agent's container has the path that the running agent writes to.</param>
+/// <summary>The file in which an agent records denied flows, together with its rotated files.</summary>
+/// <param name="Setting">The file in the agent's container that holds the log path that the running agent uses.</param>
 internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/config-map/hubble-export-file-path")
 {
-    /// <summary>The script's name in lists of processes.</summary>
+    /// <summary>The script's name in process lists.</summary>
     public const string Name = "slipway-flow-log";
 
-    /// <summary>Flows in one answer; a flow has 1 to 2 KB.</summary>
+    /// <summary>The number of flows in one response; a flow has 1 to 2 KB.</summary>
     public const int PageSize = 10_000;
 
     /// <summary>
-    /// Selects by the node's own clock; times in RFC 3339 sort as text. The agent creates the file with the first refused flow, so only its
-    /// setting tells an empty log from none.
+    /// Prints the denied flows of a time span, using the node's own clock; RFC 3339 times sort as text. The agent creates the file only at
+    /// the first denied flow, so the script checks the agent's setting to distinguish an empty log from a disabled log.
     /// </summary>
     private const string Script = """
         set -o pipefail; export LC_ALL=C
@@ -32,7 +32,9 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
         printf '{"flow_log":{"now":"%s","oldest":"%s"}}\n' "$(date -u -d "@$now" +%FT%TZ)" "$oldest"
         """;
 
-    /// <summary>Null when these values keep no log, or one that may lack refused flows or their fields.</summary>
+    /// <summary>
+    /// Finds the flow log in the chart values; null if it is disabled, or if its filters may omit denied flows or their fields.
+    /// </summary>
     public static FlowLogFile? Find(ValueReader values) =>
         values.Flag("hubble/export/static/enabled")
         && values.List("hubble/export/static/allowList").DefaultIfEmpty(HubbleValues.RefusedFlows).Contains(HubbleValues.RefusedFlows)
@@ -40,7 +42,7 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
             ? new FlowLogFile(values.Text("hubble/export/static/filePath") ?? "/var/run/cilium/hubble/events.log")
             : null;
 
-    /// <summary>Null for an answer that holds neither flows nor the script's last line.</summary>
+    /// <summary>Parses the script's output; null if it has neither flows nor the script's last line.</summary>
     public static FlowLogPage? Read(string text)
     {
         var last = text.AsSpan().TrimEnd().LastIndexOf('\n') + 1;
@@ -52,7 +54,7 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
     }
 
     /// <summary>The command that prints the newest flows of a span.</summary>
-    /// <param name="before">Null for the newest of all.</param>
+    /// <param name="before">Only flows before this time are printed; null for no upper bound.</param>
     public IReadOnlyList<string> Ask(TimeSpan back, DateTimeOffset? before) =>
         [
             "bash",
@@ -66,19 +68,21 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
             PageSize.ToString(CultureInfo.InvariantCulture),
         ];
 
-    /// <summary>The same for the flows of one address, which a flood from others cannot push out of the answer.</summary>
+    /// <summary>
+    /// Like <see cref="Ask"/>, but for one address, so that a flood from other addresses cannot push its flows out of the response.
+    /// </summary>
     public IReadOnlyList<string> AskAbout(IPAddress address, TimeSpan back) => [.. Ask(back, null), $"\"{address}\""];
 
     private static DateTimeOffset? ReadTime(JsonAnswer time) =>
         DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out var read) ? read : null;
 }
 
-/// <param name="End">Null when the answer broke off.</param>
+/// <param name="End">The script's last line; null if the response was truncated.</param>
 internal sealed record FlowLogPage(FlowLog Log, FlowLogEnd? End)
 {
     public bool IsFull => Log.Flows.Count + Log.DamagedLines >= FlowLogFile.PageSize;
 }
 
-/// <param name="Now">By the node's clock.</param>
+/// <param name="Now">The current time on the node's clock.</param>
 /// <param name="Oldest">Flows before this time may have been deleted; null while the log was never rotated.</param>
 internal sealed record FlowLogEnd(DateTimeOffset Now, DateTimeOffset? Oldest);

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Flows;
 
-/// <summary>Refused packets in rows: source, destination, count and reason.</summary>
+/// <summary>Denied packets, grouped into rows with source, destination, count and reason.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowSummary
 {
@@ -11,10 +11,10 @@ public sealed record FlowSummary
 
     public required IReadOnlyList<FlowRow> Dropped { get; init; }
 
-    /// <summary>Router solicitations and the like, which are in no row.</summary>
+    /// <summary>The number of router solicitations and similar packets, which the rows omit.</summary>
     public required int Noise { get; init; }
 
-    /// <summary>Packets of Slipway's own probes, which are in no row.</summary>
+    /// <summary>The number of packets from Slipway's own probes, which the rows omit.</summary>
     public required int Probes { get; init; }
 
     /// <param name="nodes">Names of the nodes by address.</param>
@@ -62,7 +62,7 @@ public sealed record FlowSummary
 
     private static FlowPeer Remote(Flow flow) => flow.Ingress ? flow.Source : flow.Destination;
 
-    /// <summary>The port of the service; an answer comes from there.</summary>
+    /// <summary>Returns the service's port, which is the source port in a reply.</summary>
     private static string Port(Flow flow) =>
         flow switch
         {
@@ -71,8 +71,8 @@ public sealed record FlowSummary
             _ => $"{flow.DestinationPort}/{flow.Protocol}",
         };
 
-    /// <summary>Names one end of a flow in the words of somebody who knows pods and nodes, not identities.</summary>
-    /// <param name="flow">Tells which node <c>host</c> is.</param>
+    /// <summary>Names one end of a flow by its pod, node or DNS name instead of its Cilium identity.</summary>
+    /// <param name="flow">The flow, which identifies the node that <c>host</c> refers to.</param>
     private static string NamePeer(FlowPeer peer, Flow flow, IReadOnlyDictionary<string, string> nodes) =>
         peer switch
         {
@@ -101,7 +101,7 @@ public sealed record FlowSummary
             { Reason: "INVALID_SOURCE_IP" } => "the pod used an address that is not its own",
             { Reason: "UNSUPPORTED_L3_PROTOCOL" } => "not IPv4, and IPv6 is off",
             { Reason: "" or "DROP_REASON_UNKNOWN" } => "Cilium gives no reason",
-            // Cilium's own word can be searched for.
+            // Keep Cilium's own drop reason, which the operator can search for.
             _ => flow.Reason,
         };
 
@@ -112,7 +112,9 @@ public sealed record FlowSummary
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowRow
 {
-    /// <summary>Whatever is neither pod nor node and has no known name; <see cref="Addresses"/> tell more.</summary>
+    /// <summary>
+    /// The name for a peer that is neither a pod nor a node and has no known DNS name. <see cref="Addresses"/> lists its addresses.
+    /// </summary>
     public const string Outside = "outside";
 
     public required FlowVerdict Verdict { get; init; }
@@ -122,17 +124,17 @@ public sealed record FlowRow
 
     public required string To { get; init; }
 
-    /// <summary><c>8899/TCP</c></summary>
+    /// <summary>The port and protocol, such as <c>8899/TCP</c>.</summary>
     public required string Port { get; init; }
 
     public required string Reason { get; init; }
 
-    /// <summary>A policy refused the packets; else they were lost for another reason.</summary>
+    /// <summary>True if a policy denied the packets; false if they were dropped for another reason.</summary>
     public required bool IsPolicy { get; init; }
 
     public required int Count { get; init; }
 
-    /// <summary>Those that saw it.</summary>
+    /// <summary>The nodes that saw the packets.</summary>
     public required IReadOnlyList<string> Nodes { get; init; }
 
     /// <summary>Addresses of the other side: senders for incoming packets, receivers for outgoing ones.</summary>

@@ -4,8 +4,8 @@ using Slipway.Core.Doctor;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Nodes change one at a time. The first one to move etcd or kubelet to a new network would be alone there: the other members lose it, and
-/// its pods lose all others.
+/// Refuses to move etcd or the kubelet to a network that other nodes lack. Nodes change one at a time, so the first node to move would be
+/// cut off from the other etcd members, and its pods from all other pods.
 /// </summary>
 internal static class AddressRefusals
 {
@@ -59,7 +59,7 @@ internal static class AddressRefusals
         // For a node that was not observed, only the spec and Kubernetes have its addresses.
         List<string> KnownAddresses(NodeSpec node) => [node.Address, .. observed.Cluster.NodeFor(node)?.InternalAddresses ?? []];
 
-        // True when the node is to reach the address over a link whose own address it does not have.
+        // True if the node would reach the address over a link whose configured address it does not have yet.
         bool Lacks(NodeSpec node, List<string> has, IPAddress address) =>
             desired.Spec.NetworkOf(node).RouteTo(address)?.Link is { Addresses.Count: > 0 } link
             && has.Count > 0

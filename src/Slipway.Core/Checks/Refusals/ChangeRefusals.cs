@@ -39,7 +39,9 @@ public static class ChangeRefusals
         return refusal.Nodes.Count > 0 ? refusal.Nodes.Any(desired.Concerns) : changesMoreThanNodes;
     }
 
-    /// <summary>True if a run for some nodes would give one of them a cluster-wide value that all control planes refuse.</summary>
+    /// <summary>
+    /// True if a run for selected nodes would give one of them a cluster-wide value that is refused for all control planes.
+    /// </summary>
     private static bool Spreads(ChangeRefusal refusal, DesiredState desired, ObservedState observed)
     {
         var running = desired.Spec.ControlPlanes.Where(node => observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
@@ -102,7 +104,10 @@ public static class ChangeRefusals
         }
     }
 
-    /// <summary>KubePrism may send a new kubelet to the API server of a stale member, where it never registers.</summary>
+    /// <summary>
+    /// Refuses to join nodes while a stale etcd member runs an API server. KubePrism may send a new kubelet to that server, where it never
+    /// registers.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> FindJoinBesideStaleMember(DesiredState desired, ObservedState observed)
     {
         var joining = desired.NodesInScope.Select(node => node.Name).Where(name => FindMode(name) == NodeMode.Maintenance).ToList();
@@ -122,7 +127,7 @@ public static class ChangeRefusals
         NodeMode? FindMode(string name) => observed.Nodes.GetValueOrDefault(name)?.Mode;
     }
 
-    /// <summary>The first run of a cluster needs all of its nodes.</summary>
+    /// <summary>Refuses a run for selected nodes before the cluster exists. The first run needs all nodes.</summary>
     private static IEnumerable<ChangeRefusal> WithoutCluster(DesiredState desired, ObservedState observed) =>
         desired.Scope is { } scope && EtcdBootstrap.HasHappened(desired.Spec, observed) == false
             ?
@@ -260,7 +265,7 @@ public static class ChangeRefusals
             return null;
         }
 
-        // A machine whose hostname was changed by hand gets back the name of its own Node.
+        // Allow restoring the name of the machine's own Node after its hostname was changed manually.
         var binding = new NodeBinding(node, observed.Nodes[node.Name], observed.Cluster);
         if (wanted == node.Name && binding is { HasSameUuid: true, HasOtherAddresses: false })
         {
@@ -314,7 +319,7 @@ public static class ChangeRefusals
         var runs = before.Kubernetes;
         if (runs.Count == 0 && ReleaseVersion.TryParse(observed.Cluster.NodeFor(node)?.KubeletVersion, out var kubelet))
         {
-            // Without an image, Talos runs its default kubelet. One that is too new for the API servers must be able to go back.
+            // Without a configured image, Talos runs its default kubelet. Allow a downgrade if that kubelet is too new for the API servers.
             if (KubeletRefusals.IsAheadOfApiServers(kubelet, spec, observed))
             {
                 return null;
@@ -372,8 +377,9 @@ public static class ChangeRefusals
             .Select(group => group.First() with { Nodes = [.. group.SelectMany(refusal => refusal.Nodes).Distinct()] });
 
     /// <summary>
-    /// Kubernetes and Cilium go forward one minor version at a time and never back: the API server reads what the former version wrote, and
-    /// no other (kubernetes.io/releases/version-skew-policy, docs.cilium.io "Upgrade Guide"). Patch releases go either way.
+    /// Refuses a downgrade or a skipped minor version. Kubernetes and Cilium upgrade one minor version at a time: the API server reads only
+    /// data that the previous version wrote (kubernetes.io/releases/version-skew-policy, docs.cilium.io "Upgrade Guide"). Patch releases
+    /// may change in either direction.
     /// </summary>
     /// <param name="setting">The field of the spec, such as <c>kubernetes.version</c>.</param>
     /// <returns>Null when the step is allowed.</returns>

@@ -37,7 +37,10 @@ internal static class DataDiskRefusals
         return CheckInstallDisk(node, seen).Concat(dataDisks).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(wanted)));
     }
 
-    /// <summary>A spec from before 'node replace' names the previous machine's disk. Without an identity, that is the only sign.</summary>
+    /// <summary>
+    /// Refuses a spec whose install disk is not in the machine. A spec from before 'node replace' names the previous machine's disk; if the
+    /// node has no identity, that is the only sign of an outdated spec.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> CheckInstallDisk(NodeSpec node, NodeObservation seen)
     {
         var mark = node.Install.Serial ?? node.Install.Wwid ?? LinkById(node.Install);
@@ -142,7 +145,8 @@ internal static class DataDiskRefusals
         + $"'talosctl -n {node.Address} wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again";
 
     /// <summary>
-    /// Checks new volumes only: an existing one is used at any size. A volume that only a patch defines may use any disk.
+    /// Refuses disks that are too small for new volumes; an existing volume is used at any size. A volume that only a patch defines may use
+    /// any disk.
     /// </summary>
     private static IEnumerable<ChangeRefusal> CheckSizes(
         NodeSpec node,
@@ -172,7 +176,9 @@ internal static class DataDiskRefusals
         }
     }
 
-    /// <summary>Talos' merge drops the selector unless the patch repeats it.</summary>
+    /// <summary>
+    /// Returns a config patch that lowers the volume's minSize. It repeats the disk selector, which Talos' merge would otherwise drop.
+    /// </summary>
     private static string SmallerVolume(string volume, DataDiskSpec wanted, DiskObservation disk) =>
         $"{{apiVersion: v1alpha1, kind: UserVolumeConfig, name: {volume}, provisioning: {{minSize: {disk.Size / 2_000_000}MB, "
         + $"diskSelector: {{match: '{InstallPatch.Expression(wanted).Replace("'", "''", StringComparison.Ordinal)} && !system_disk'}}}}}}";

@@ -5,8 +5,8 @@ using Slipway.Core.Fit;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// The endpoint is an address, the issuer of every token and a name in certificates. It can move, when the new address leads to this
-/// cluster already and the old one stays valid.
+/// Refuses unsafe changes of the cluster endpoint, which is an address, the issuer of every token and a name in certificates. It may change
+/// only if the new address already reaches this cluster and the old address stays valid.
 /// </summary>
 internal static class EndpointRefusals
 {
@@ -54,7 +54,9 @@ internal static class EndpointRefusals
         return FindInvalidTokens(desired.Spec, observed, node, before, after);
     }
 
-    /// <summary>Refuses an endpoint that nothing will raise: the vacant one of a new cluster, or a virtual IP that the spec lost.</summary>
+    /// <summary>
+    /// Refuses an endpoint that no machine will serve: an unused address in a new cluster, or a virtual IP that was removed from the spec.
+    /// </summary>
     public static IEnumerable<ChangeRefusal> FindUnraised(DesiredState desired, ObservedState observed)
     {
         if (FreeEndpoint.Find(desired, observed) is not { } free)
@@ -85,7 +87,10 @@ internal static class EndpointRefusals
         }
     }
 
-    /// <summary>The control planes would take that address from a load balancer, or from another cluster.</summary>
+    /// <summary>
+    /// Refuses a virtual IP at which another server responds. The control planes would take the address from a load balancer or another
+    /// cluster.
+    /// </summary>
     public static IEnumerable<ChangeRefusal> FindTaken(DesiredState desired, ObservedState observed) =>
         observed.Cluster.StrangerAtVirtualIp is { } answer
             ?
@@ -100,7 +105,9 @@ internal static class EndpointRefusals
             ]
             : [];
 
-    /// <summary>Names a silent endpoint that is not refused: a load balancer may drop packets until it has a backend.</summary>
+    /// <summary>
+    /// Warns about an unreachable endpoint that does not cause a refusal. A load balancer may drop packets until it has a backend.
+    /// </summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
         if (observed.Cluster.EndpointSilence is not { } silence)

@@ -4,8 +4,8 @@ using Slipway.Core.Configs.Rendering;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// etcd moves its data to a new version once all members run that. An older etcd does not start on it (etcd.io, "Upgrade etcd from v3.5 to
-/// v3.6"; siderolabs/omni#1568).
+/// Guards against etcd downgrades. etcd migrates its data once all members run a new version, and an older etcd then does not start on it
+/// (etcd.io, "Upgrade etcd from v3.5 to v3.6"; siderolabs/omni#1568).
 /// </summary>
 internal static class EtcdVersions
 {

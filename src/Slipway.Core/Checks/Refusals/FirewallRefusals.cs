@@ -5,8 +5,8 @@ using Slipway.Core.Guard;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Keeps Talos' firewall open to the live cluster. Its rules list the addresses in the spec, which may lack a node, have a typo, or miss
-/// an address that kubelet or etcd got by DHCP.
+/// Refuses Talos firewall rules that would block members of the running cluster. The rules list the addresses in the spec, which may lack a
+/// node, have a typo, or miss an address that the kubelet or etcd got from DHCP.
 /// </summary>
 internal static class FirewallRefusals
 {
@@ -29,7 +29,7 @@ internal static class FirewallRefusals
     {
         var peers = ListPeersOutsideSpec(desired, observed);
 
-        // A new cluster may have its firewall before anybody knows these addresses.
+        // Only warn if the firewall is already closed: a new cluster may get its firewall before these addresses are known.
         var closed = FindClosed(desired, observed, peers.FindAll(peer => !peer.MayBeCutOff)).Where(one => one.IsClosedNow);
         var closing = FindClosed(desired, observed, peers.FindAll(peer => peer.MayBeCutOff)).Where(one => !one.IsClosedNow);
         return from one in closed.Concat(closing)
@@ -70,7 +70,10 @@ internal static class FirewallRefusals
         }
     }
 
-    /// <summary>A node that Kubernetes does not know yet will choose among the leases that it has now.</summary>
+    /// <summary>
+    /// Lists the addresses of a node's kubelet and etcd. A node that is not registered in Kubernetes yet will choose among its current DHCP
+    /// leases.
+    /// </summary>
     private static IEnumerable<Peer> Peers(DesiredState desired, ObservedState observed, NodeSpec node)
     {
         var seen = observed.Nodes.GetValueOrDefault(node.Name);
@@ -104,7 +107,9 @@ internal static class FirewallRefusals
         ];
     }
 
-    /// <summary>Lists where etcd and Kubernetes have the node. An older spec has the address of a replaced machine instead.</summary>
+    /// <summary>
+    /// Lists the node's addresses as recorded in etcd and Kubernetes. An outdated spec may have the address of a replaced machine instead.
+    /// </summary>
     private static IEnumerable<Peer> ListRecorded(DesiredState desired, ClusterObservation cluster, NodeSpec node)
     {
         var registered = cluster.NodeFor(node);
@@ -173,7 +178,7 @@ internal static class FirewallRefusals
 
     private sealed record Peer(string Name, string Address, bool IsEtcd, NextStep Step)
     {
-        /// <summary>True for a machine that Kubernetes has lost. The plan only warns about it.</summary>
+        /// <summary>True for a machine that Kubernetes considers lost. Blocking it causes only a warning in the plan.</summary>
         public bool MayBeCutOff { get; init; }
 
         public string Description => $"{Name}, which has the address {Address} in {(IsEtcd ? "etcd" : "Kubernetes")}";

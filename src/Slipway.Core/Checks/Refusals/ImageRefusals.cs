@@ -7,7 +7,7 @@ using Slipway.Core.Layouts;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses an image that a blank machine cannot run, by the doctor's <see cref="ImageChecks"/>, and one whose filter is too old.
+/// Refuses an image that a blank machine cannot run according to <see cref="ImageChecks"/>, and an image whose XDP filter is too old.
 /// </summary>
 internal static class ImageRefusals
 {

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Refusals;
 
-/// <summary>Refuses to install a machine that would not answer where the run looks for it afterwards.</summary>
+/// <summary>Refuses to install a machine that would then be unreachable at the address where the run expects it.</summary>
 internal static class LeaseRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
@@ -11,7 +11,7 @@ internal static class LeaseRefusals
             .. FindLostEndpoint(desired, observed),
         ];
 
-    /// <summary>Refuses an install that would give up the lease which is the cluster's endpoint.</summary>
+    /// <summary>Refuses an install that would release the DHCP lease that is the cluster's endpoint.</summary>
     private static IEnumerable<ChangeRefusal> FindLostEndpoint(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
@@ -36,7 +36,10 @@ internal static class LeaseRefusals
         return configured?.UsesDhcp ?? network.Links.All(link => link.UsesDhcp || KeepsDhcp(live, network, link));
     }
 
-    /// <summary>DHCP on a new VLAN may give the address, and NAT may lead it to a static one of another network.</summary>
+    /// <summary>
+    /// Refuses a node that would stay at its DHCP lease instead of moving to its spec address. Configs with a VLAN or a static address are
+    /// exempt: DHCP on a new VLAN may assign the address, and NAT may map it to a static address in another network.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> FindUnmoved(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         let lease = observed.Nodes.GetValueOrDefault(node.Name)?.Lease
@@ -53,7 +56,10 @@ internal static class LeaseRefusals
             )
         );
 
-    /// <summary>Nodes may name one lease, which DHCP hands out again, but only one of them may match the machine there.</summary>
+    /// <summary>
+    /// Refuses a machine that matches several nodes. Nodes may share a maintenance address, because DHCP reuses leases, but only one of
+    /// them may match the machine at that address.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> FindShared(DesiredState desired, ObservedState observed) =>
         from node in desired.ActiveNodes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
@@ -84,7 +90,9 @@ internal static class LeaseRefusals
 
     private static bool HasAddress(LinkObservation live, string address) => live.Addresses.Any(own => own.Split('/')[0] == address);
 
-    /// <summary>An item of machine.network.interfaces ends Talos' default DHCP only on its own link.</summary>
+    /// <summary>
+    /// True if the link keeps Talos' default DHCP. An entry in machine.network.interfaces disables default DHCP only on its own link.
+    /// </summary>
     private static bool KeepsDhcp(LinkObservation live, NodeNetwork network, NetworkLink configured) =>
         network.Settings.HasDefaultDhcp && configured is { Kind: LinkKind.Nic, IsSelected: false } && configured.Name != live.Name;
 }

@@ -3,8 +3,8 @@ using Slipway.Core.Etcd;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// A machine that runs from memory gets no config, and stops the first run of a cluster. One that has joined a cluster already holds up
-/// no change: the run's last checks fail on it.
+/// Refuses to configure a machine that runs Talos from memory, which stops the first run of a cluster. If such a machine has already joined
+/// a cluster, it blocks no change, but fails the run's final checks.
 /// </summary>
 internal static class MemoryBootRefusals
 {
@@ -18,7 +18,7 @@ internal static class MemoryBootRefusals
             yield return $"{found}; {found.Hint}";
         }
 
-        // Without a control plane, a worker is silent for want of a certificate.
+        // Without a control plane, a worker is unreachable anyway, because it has no certificate.
         var hasControlPlane = desired.ActiveControlPlanes.Any(node =>
             observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
         );
@@ -34,7 +34,7 @@ internal static class MemoryBootRefusals
         }
     }
 
-    /// <summary>Null unless the node runs from memory.</summary>
+    /// <summary>Returns a refusal if the node runs Talos from memory; otherwise null.</summary>
     public static ChangeRefusal? Find(NodeSpec node, NodeObservation? seen) =>
         MemoryBoot.FindSign(seen) is { } sign
             ? new([node.Name], MemoryBoot.State, "Talos booted from the system disk", sign, MemoryBoot.DescribeWayOn(seen!, node.Address))

@@ -19,7 +19,7 @@ internal static class NetworkRefusals
         var problems = Fatal(spec, observed);
         if (EtcdBootstrap.HasHappened(spec, observed) ?? !observed.Local.IsDayZero)
         {
-            // A problem that the cluster lives with already must not hold up the repair of a node.
+            // A problem that the cluster already has must not block the repair of a node.
             var old = Fatal(spec with { Nodes = [.. spec.Nodes.Except(blank)] }, observed).Select(problem => problem.Key).ToHashSet();
             problems = problems.Where(problem => problem.Nodes.Count > 0 && !old.Contains(problem.Key));
         }

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// A spec with a version that is newer than the table can be read, so that a cluster can still be seen, saved and rescued. A run applies
-/// it only for the next minor, and only when the spec says so.
+/// Refuses to apply versions that are newer than the version table, unless the spec allows it and the version is the next minor. Such a
+/// spec can still be read, so that the cluster can be inspected, backed up and recovered.
 /// </summary>
 internal static class NewerVersions
 {
@@ -23,7 +23,7 @@ internal static class NewerVersions
             }
         }
 
-        // Between known versions this is an error of the spec. A newer Talos is left to the node's dry run.
+        // For known versions, this mismatch is a spec error instead. An unknown newer Talos is checked by the node's dry run.
         foreach (var talos in table.Kubernetes.IsNewer(spec.Kubernetes) ? spec.Nodes.Select(spec.TalosOf).Distinct() : [])
         {
             if (TalosRelease.ForVersion(talos) is { } release && !release.Supports(spec.Kubernetes))

@@ -5,7 +5,9 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Refuses what takes the network away from pods or nodes, such as another kind of network, or a second one.</summary>
+/// <summary>
+/// Refuses changes that would cut pods or nodes off the network, such as changing the kind of pod network or adding a second CNI.
+/// </summary>
 internal static class PodNetworkRefusals
 {
     private const string Replace = "slipway up --allow-pod-network-outage";
@@ -20,7 +22,10 @@ internal static class PodNetworkRefusals
             .. MtuRefusals.Find(desired, observed),
         ];
 
-    /// <summary>Cilium replaces a pod network before the nodes get new configs, so its agents depend on the running ones.</summary>
+    /// <summary>
+    /// Refuses to replace the CNI if the running configs lack KubePrism. Cilium is installed before the nodes get new configs, so its
+    /// agents depend on the running configs.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> MissingKubePrism(DesiredState desired, ObservedState observed)
     {
         var usesKubePrism = desired.CiliumValues["k8sServiceHost"]?.ToString() is "localhost" or "127.0.0.1";
@@ -49,7 +54,10 @@ internal static class PodNetworkRefusals
         }
     }
 
-    /// <summary>A cluster that already runs with such values is reached in some other way, and must stay manageable.</summary>
+    /// <summary>
+    /// Refuses Cilium values that would cut the nodes off. A cluster that already runs with such values is exempt: it is evidently
+    /// reachable, and must stay manageable.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> CutOffNodes(DesiredState desired, ObservedState observed)
     {
         if (HostFamilyFit.Find(desired.Spec, new(desired.CiliumValues)) is not { IsFatal: true } cut)

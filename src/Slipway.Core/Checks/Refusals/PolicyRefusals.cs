@@ -4,10 +4,10 @@ using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Policies that would cut a running cluster off, once Cilium drops packets and does not only report them.</summary>
+/// <summary>Refuses network policies that would cut off a running cluster once Cilium enforces them.</summary>
 internal static class PolicyRefusals
 {
-    /// <summary>The rest would say the same again.</summary>
+    /// <summary>The maximum number of items in a message; further items would only repeat the point.</summary>
     private const int Named = 3;
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
@@ -23,13 +23,13 @@ internal static class PolicyRefusals
             ).OfType<ChangeRefusal>()
             : [];
 
-    /// <summary>In audit mode nothing is cut yet: the time to repair such a policy.</summary>
+    /// <summary>Warns about such policies in audit mode, while they can still be fixed without an outage.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         desired.Spec.Policies.Enabled && CiliumPlanner.IsAudit(desired.CiliumValues) && CutControl(desired, observed) is { } refusal
             ? [$"before you set policies.audit: false: {refusal.Message}"]
             : [];
 
-    /// <param name="values">Those of Cilium's chart.</param>
+    /// <param name="values">The values of Cilium's chart.</param>
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
 
@@ -40,7 +40,10 @@ internal static class PolicyRefusals
     private static bool WantsEnforcement(DesiredState desired) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
 
-    /// <summary>A cluster that enforces such a range already has a warning: refusing all its runs would mend nothing.</summary>
+    /// <summary>
+    /// Refuses to start enforcing a gossip port range that is too small. A cluster that already enforces it gets only a warning, because
+    /// refusing its runs would fix nothing.
+    /// </summary>
     private static ChangeRefusal? TooFewPorts(DesiredState desired, ObservedState observed)
     {
         var ports = desired.Spec.Policies.Gossip;
@@ -60,8 +63,9 @@ internal static class PolicyRefusals
     }
 
     /// <summary>
-    /// A run would close Jupiter's DNS names again, and then wait in vain for agents that only their restart ends. It does not restart
-    /// them: an operator has opened them for a reason. A run for some nodes leaves all that alone.
+    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restrict Jupiter's DNS names again, and then wait in
+    /// vain for the agents, which leave audit mode only on a restart. It must not restart them, because an operator chose audit mode
+    /// deliberately. A run for selected nodes touches none of this.
     /// </summary>
     private static ChangeRefusal? SwitchedToAudit(DesiredState desired, ObservedState observed) =>
         desired.Scope is null && !desired.EndsAuditSwitch && observed.Cluster.SwitchedToAudit is { Count: > 0 } nodes
@@ -75,7 +79,10 @@ internal static class PolicyRefusals
             )
             : null;
 
-    /// <summary>Policies add up: a deny rule of anybody's wins over all that ours allow.</summary>
+    /// <summary>
+    /// Refuses if other policies in the cluster would block control traffic. A deny rule in any policy overrides everything that Slipway's
+    /// policies allow.
+    /// </summary>
     private static ChangeRefusal? CutControl(DesiredState desired, ObservedState observed)
     {
         var others = observed.Cluster.OtherPolicies;
@@ -98,7 +105,10 @@ internal static class PolicyRefusals
             );
     }
 
-    /// <summary>Earlier releases of Slipway left the ingress of Jupiter's pods open, and whoever they serve depends on it.</summary>
+    /// <summary>
+    /// Refuses to restrict ingress to Jupiter's pods until the spec lists their clients. Earlier Slipway releases left that ingress open,
+    /// and existing clients depend on it.
+    /// </summary>
     private static ChangeRefusal? ClosedJupiter(DesiredState desired, ObservedState observed)
     {
         var policies = desired.Spec.Policies;

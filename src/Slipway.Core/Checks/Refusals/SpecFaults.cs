@@ -5,13 +5,16 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Lets an error in the spec stop the change that it concerns, and no other. A part that was not seen may be changing.</summary>
+/// <summary>
+/// Makes an error in the spec block only the changes that it affects. A part of the cluster that could not be observed is assumed to
+/// change.
+/// </summary>
 internal static class SpecFaults
 {
     public static IEnumerable<ChangeRefusal> FindRefusals(DesiredState desired, ObservedState observed) =>
         from fault in FindConcerned(desired, observed)
         select new ChangeRefusal(
-            // Without names, a run for some nodes would not heed it.
+            // List the nodes, because a run for selected nodes ignores a refusal without node names.
             fault.Stops
                 is FaultScope.Network
                     or FaultScope.Manifests
@@ -24,8 +27,8 @@ internal static class SpecFaults
             fault.Hint ?? "correct it in the spec"
         );
 
-    /// <summary>Ends 'up' and 'plan' as any other error in the spec does. One in Cilium's values refuses the plan instead.</summary>
-    /// <exception cref="BadInputException">The plan has a change that an error concerns.</exception>
+    /// <summary>Fails 'up' and 'plan' like any other spec error. An error in Cilium's values causes a refusal instead.</summary>
+    /// <exception cref="BadInputException">The plan has a change that a spec error affects.</exception>
     public static void ThrowIfConcerned(DesiredState desired, ObservedState observed)
     {
         if (FindConcerned(desired, observed).Where(fault => fault.Stops != FaultScope.CiliumValues).ToList() is [_, ..] errors)
@@ -41,7 +44,8 @@ internal static class SpecFaults
             return [];
         }
 
-        // A run of chosen steps is a repair, or an install whose changes were judged while its node still ran.
+        // Skip configs in a run of selected steps. It is a repair, or an install whose changes were checked while the node was still
+        // running.
         List<PlannedAction> configs = desired.Steps is null
             ? [.. ConfigPlanner.ControlPlanes(desired, observed), .. ConfigPlanner.Workers(desired, observed)]
             : [];

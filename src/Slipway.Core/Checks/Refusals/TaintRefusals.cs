@@ -4,7 +4,8 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// A taint that a validator does not tolerate stops it at once (NoExecute), or keeps it from coming back after a restart (NoSchedule).
+/// Refuses a taint that a validator does not tolerate. It would evict the validator immediately (NoExecute), or prevent it from being
+/// scheduled after a restart (NoSchedule).
 /// </summary>
 internal static class TaintRefusals
 {
@@ -14,7 +15,7 @@ internal static class TaintRefusals
         from refusal in Find(node, set, TaintPlanner.FindWanted(desired, node), observed.Cluster.NodeFor(node))
         select refusal;
 
-    /// <param name="seen">Null for a Node that is yet to register, and so has no pod.</param>
+    /// <param name="seen">The Kubernetes Node; null if it has not registered yet, and so has no pod.</param>
     private static IEnumerable<ChangeRefusal> Find(NodeSpec node, SetView set, IReadOnlyList<NodeTaint> wanted, KubernetesNode? seen)
     {
         foreach (var taint in wanted.Except(seen?.Taints ?? []).Where(taint => taint.IsBinding))

@@ -1,12 +1,14 @@
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses to take away what a running cluster still reads, verifies or connects with. Adding is fine: a key or CA can be exchanged in
-/// steps, with the old one accepted beside the new one.
+/// Refuses to remove keys, tokens and CAs that a running cluster still uses. Adding is allowed: a key or CA can be rotated in steps, with
+/// both the old and the new one accepted.
 /// </summary>
 internal static class TrustRefusals
 {
-    /// <summary>Where secrets.yaml has what all nodes share.</summary>
+    /// <summary>
+    /// The secrets that all nodes share: the path in the machine config, the path in secrets.yaml, and the effect of a change.
+    /// </summary>
     private static readonly (string Path, string Secret, string Harm)[] s_shared =
     [
         ("machine.token", "trustdinfo.token", "the node could not renew its certificate for the Talos API"),
@@ -77,7 +79,7 @@ internal static class TrustRefusals
 
         ChangeRefusal Key(string message, string hint) => OtherKey(node, message, hint);
 
-        // A rotation that has passed all control planes leaves a worker that accepts the new CA, and needs no other.
+        // Once a rotation has reached all control planes, a worker that already accepts the new CA may drop the old CA.
         bool FinishesRotation(Func<RunningTrust, IReadOnlyList<string>> cas) =>
             !issues
             && cas(before).Contains(cas(after)[0])
@@ -95,8 +97,8 @@ internal static class TrustRefusals
     }
 
     /// <summary>
-    /// Finds nodes that would not accept the Kubernetes CA which the cluster issues with. Their own configs do not tell: a blank machine
-    /// has none, and a rotation may have stopped before their turn.
+    /// Finds nodes that would not accept the cluster's issuing Kubernetes CA. Comparing a node's own configs does not reveal this: a blank
+    /// machine has no config, and a rotation may have stopped before it reached the node.
     /// </summary>
     public static IEnumerable<ChangeRefusal> FindBehindRotation(DesiredState desired, ObservedState observed)
     {
@@ -122,7 +124,7 @@ internal static class TrustRefusals
         }
     }
 
-    /// <summary>Tells whether a former config has a CA that the node has dropped, or no longer issues with.</summary>
+    /// <summary>True if a previous config has a CA that the node has since dropped or no longer issues with.</summary>
     public static bool BringsCaBack(RunningTrust live, RunningTrust former)
     {
         return Differs(live.TalosCas, former.TalosCas) || Differs(live.KubernetesCas, former.KubernetesCas);
@@ -141,8 +143,10 @@ internal static class TrustRefusals
     private static ChangeRefusal OtherKey(NodeSpec node, string message, string hint) =>
         new([node.Name], message, "the key of the running cluster", "another key", hint);
 
-    /// <summary>Nodes change one after another, so each side must accept what the other one still, or already, shows.</summary>
-    /// <param name="issues">False for a worker, which issues nothing, and only has to accept what it sees.</param>
+    /// <summary>
+    /// True if the old and the new CA lists accept each other's issuing CA. This is required because nodes change one at a time.
+    /// </summary>
+    /// <param name="issues">False for a worker, which issues no certificates and only needs to keep accepting the current CA.</param>
     private static bool Overlaps(IReadOnlyList<string> before, IReadOnlyList<string> after, bool issues) =>
         before.Count == 0 || after.Count == 0 || (after.Contains(before[0]) && (!issues || before.Contains(after[0])));
 }

@@ -4,8 +4,9 @@ using Slipway.Core.Policies.Simulation;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// A validator keeps its ports until it restarts: the firewalls must not open its RPC, nor close it to its peers. They are judged by
-/// policies, values and configs, not by the spec: a rollback has former ones.
+/// Refuses firewall changes that would expose a running validator's RPC or cut it off from its peers; a validator keeps its ports until it
+/// restarts. The check uses the policies, Cilium values and configs rather than the spec, because a rollback applies previous versions of
+/// them.
 /// </summary>
 internal static class ValidatorPortRefusals
 {
@@ -14,7 +15,7 @@ internal static class ValidatorPortRefusals
         + "for a validator that is not in the spec, you can instead set policies.audit: true alone, print and apply its manifest, and "
         + "run 'slipway validator restart'";
 
-    /// <summary>A pod and its StatefulSet mostly give the same reason.</summary>
+    /// <summary>Finds the refusals without duplicates, because a pod and its StatefulSet usually yield the same refusal.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         FindAll(desired, observed).DistinctBy(refusal => refusal.ToString());
 
@@ -70,7 +71,9 @@ internal static class ValidatorPortRefusals
             : null;
     }
 
-    /// <summary>Begins with what is deployed: the spec may no longer call the node a validator.</summary>
+    /// <summary>
+    /// Lists the deployed validators with their firewalls after the run. The spec may no longer mark their nodes as validator nodes.
+    /// </summary>
     private static IEnumerable<(NodeSpec Node, ValidatorPorts Ports, Firewalls After)> Validators(
         DesiredState desired,
         ObservedState observed
@@ -100,7 +103,7 @@ internal static class ValidatorPortRefusals
     private static FirewallAccess? LiveFirewall(ClusterSpec spec, ObservedState observed, NodeSpec node) =>
         observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? FirewallAccess.Read(spec, config.Reveal()) : null;
 
-    /// <summary>Those between a stranger and a node; null for one that drops nothing.</summary>
+    /// <summary>The firewalls between an unknown sender and a node. A firewall that drops nothing is null.</summary>
     private sealed record Firewalls(NetworkEnd Stranger, NetworkEnd Node, PolicySimulation? Cilium, FirewallAccess? Talos)
     {
         public bool Admit(int port, Transport transport) =>

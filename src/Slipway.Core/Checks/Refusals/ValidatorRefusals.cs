@@ -2,7 +2,7 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Changes of <c>validators</c> that would stop a staked identity, or run a second validator on a node.</summary>
+/// <summary>Refuses changes to <c>validators</c> that would stop a staked identity, or run a second validator on a node.</summary>
 internal static class ValidatorRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
@@ -55,7 +55,7 @@ internal static class ValidatorRefusals
             }
         }
 
-        // A validator that was only renamed is taken over by its new name.
+        // Do not warn about a validator that was only renamed; the entry with the new name adopts it.
         var members = (observed.Cluster.Pairs ?? []).SelectMany(pair => pair.Members).Select(member => member.Set.Id).ToHashSet();
         var names = observed.Cluster.Validators.Where(set => !members.Contains(set.Id)).Select(set => set.Pair).OfType<string>();
         foreach (var name in names.Except(desired.Spec.Validators.Select(validator => validator.Name)))
@@ -107,7 +107,9 @@ internal static class ValidatorRefusals
             $"remove rpcService to keep yours, or first run: kubectl delete service -n {id.Namespace} {id.Name}"
         );
 
-    /// <summary>These obstacles concern the spec's pods, which neither a rollback nor a run for some nodes deploys.</summary>
+    /// <summary>
+    /// Refuses pods that could not start. Skipped for rollbacks and runs for selected nodes, which do not deploy the spec's pods.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> FindStartObstacles(DesiredState desired, ObservedState observed) =>
         from one in observed.Cluster.StartObstacles
         where desired is { FormerValidators: null, Scope: null }
@@ -212,7 +214,7 @@ internal static class ValidatorRefusals
             var next = Wanted.Template.Ledger;
             var hasHolder = set.Pair.Voter is not null || set.Pair.Recorded is not null;
 
-            // The record of a stopped holder cannot be read, so only the term shows that there was one.
+            // A stopped validator's holder record cannot be read, so only the pair's term shows that there has been a holder.
             var mayHaveHolder = hasHolder || (member.IsStopped && set.Pair.HasHadHolder);
             if (Validator.VoteAccount is null || ledger == next || !mayHaveHolder)
             {
@@ -227,7 +229,10 @@ internal static class ValidatorRefusals
             );
         }
 
-        /// <summary>A pod that is taken over is not restarted, so no other check asks whether its successor could start.</summary>
+        /// <summary>
+        /// Refuses to adopt a running pod if its Secret is missing. An adopted pod is not restarted, so no other check verifies that its
+        /// replacement could start.
+        /// </summary>
         private ChangeRefusal? TakeoverLacksSecret()
         {
             var mounted = Deployed.Secrets.FirstOrDefault()?.Name;

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Talos encrypts a volume when it formats it, and never later. With other settings the next boot does not get past the volume (Talos:
-/// internal/app/machined/pkg/controllers/block/internal/volumes/encrypt.go; siderolabs/talos#10653).
+/// Refuses to change the encryption of an existing volume. Talos encrypts a volume only when it formats it, and with different settings the
+/// next boot hangs (Talos: internal/app/machined/pkg/controllers/block/internal/volumes/encrypt.go; siderolabs/talos#10653).
 /// </summary>
 internal static class VolumeRefusals
 {

@@ -4,8 +4,8 @@ using Slipway.Core.Layouts;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// A validator with zero copy does not start while the filter holds the XDP slot, and that shows only at the node's next boot. So a slot
-/// that the filter leaves free now is taken only when the spec says so, and not by default.
+/// Refuses to let the filter take a free XDP slot unless the spec sets xdpSlot explicitly. A validator with zero copy cannot start while
+/// the filter holds the slot, and this shows only at the node's next boot.
 /// </summary>
 internal static partial class XdpSlotRefusals
 {
@@ -23,7 +23,7 @@ internal static partial class XdpSlotRefusals
             $"in profiles.{node.Profile}, write 'xdpSlot: follow' to change nothing, or 'xdpSlot: own' if Agave runs without zero copy"
         );
 
-    // The agent's file is a block of YAML, or a quoted string.
+    // The quotes may be escaped, because the agent's config file is embedded as either a YAML block or a quoted string.
     [GeneratedRegex("""slot\\?"\s*:\s*\\?"follow""")]
     private static partial Regex Follows();
 }

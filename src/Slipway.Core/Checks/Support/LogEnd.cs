@@ -2,8 +2,8 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>The last lines of a log of any length: as many as a bundle may hold, and no more in memory.</summary>
-/// <param name="most">Characters that may stay.</param>
+/// <summary>Keeps the last lines of a log of any length, holding only as much in memory as the bundle can include.</summary>
+/// <param name="most">The maximum number of characters to keep.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogEnd(long most)
 {

@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Support;
 
-/// <summary>Takes out of Kubernetes objects what may hold secrets under any name, and what only takes room.</summary>
+/// <summary>Removes fields from Kubernetes objects that may hold secrets under arbitrary names, and fields that only waste space.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ObjectCleaner
 {
     private static readonly string[] s_dropped = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
 
-    /// <summary>A password may be any word of a command line, and any header of a probe.</summary>
+    /// <summary>Fields that are masked entirely, because any word of a command line or any probe header may be a password.</summary>
     private static readonly string[] s_hidden = ["command", "args", "httpHeaders"];
 
     /// <summary>Changes the object in place.</summary>

@@ -4,15 +4,15 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>An operator's files may hold secrets of any form: in chart values, patches and files of a node.</summary>
+/// <summary>Masks an operator's files, which may hold secrets of any form in chart values, config patches and node files.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OperatorFiles
 {
     /// <inheritdoc cref="SpecSecrets.Shown"/>
     public static string CleanSpec(string yaml) => new SpecSecrets(yaml).Shown;
 
-    /// <summary>Texts that <paramref name="masked"/> hides. Nodes and pods may repeat them in any place.</summary>
-    /// <param name="masked">The same YAML by <see cref="ConfigRedactor"/>.</param>
+    /// <summary>Returns the values that <paramref name="masked"/> hides. Output from nodes and pods may repeat them anywhere.</summary>
+    /// <param name="masked">The same YAML, masked by <see cref="ConfigRedactor"/>.</param>
     public static IReadOnlyList<Sensitive> FindHidden(string yaml, string masked) =>
         [
             .. Texts(yaml)

@@ -7,7 +7,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>Splits cluster.yaml into the values that may be secrets and the rest, by the rules that plans follow.</summary>
+/// <summary>Separates the values in cluster.yaml that may be secrets from the rest, using the same rules as plan output.</summary>
 internal sealed class SpecSecrets
 {
     private readonly List<Sensitive> _hidden = [];
@@ -33,7 +33,7 @@ internal sealed class SpecSecrets
         }
     }
 
-    /// <summary>The spec with masks, and without comments.</summary>
+    /// <summary>The spec with secrets masked and comments removed.</summary>
     public string Shown { get; } = "";
 
     public IReadOnlyList<Sensitive> Hidden => _hidden;
@@ -92,13 +92,13 @@ internal sealed class SpecSecrets
         MaskPod(validator.FindPath("patch"), isShown: null);
     }
 
-    /// <summary>Leaves only the options, because any other line of a script may hold a password.</summary>
+    /// <summary>Masks a validator's arguments. Only the options are kept, because any other line of a script may hold a password.</summary>
     private void MaskArguments(YamlNode node, IEnumerable<KeyValuePair<string, string>> variables)
     {
         var written = StartScript.Read(node);
         var options = ReadOptions(written);
 
-        // A variable may hold one value, or options with theirs.
+        // A variable may hold a single value, or options with their values.
         var inserted = written
             .Inserted.SelectMany(text => AgaveOption.Parse(["--", .. text.Split()]).SelectMany(option => option.Values).Append(text))
             .Select(text => KeyValuePair.Create("", text));
@@ -127,7 +127,9 @@ internal sealed class SpecSecrets
         }
     }
 
-    /// <summary>Groups words into options. An unknown option counts as a value if it is quoted, or where a value may be due.</summary>
+    /// <summary>
+    /// Groups words into options. An unknown option counts as a value if it is quoted, or if the previous option may expect a value.
+    /// </summary>
     private static List<AgaveOption> ReadOptions(WrittenArguments written)
     {
         List<AgaveOption> options = [];
@@ -183,7 +185,7 @@ internal sealed class SpecSecrets
         }
     }
 
-    /// <param name="paths">A star stands for every key or item.</param>
+    /// <param name="paths">Dotted paths, in which * matches every key or item.</param>
     private static IEnumerable<YamlNode> Select(YamlNode root, params string[] paths) =>
         paths.SelectMany(path =>
             path.Split('.')

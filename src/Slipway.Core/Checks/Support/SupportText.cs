@@ -2,33 +2,38 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>Makes a text fit for a bundle: bounded, and without secrets.</summary>
+/// <summary>Prepares a text for a support bundle: truncates it and masks secrets.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SupportText
 {
-    /// <summary>Characters of one file.</summary>
+    /// <summary>The maximum number of characters in one file.</summary>
     private const int Longest = 4 * 1024 * 1024;
 
-    /// <summary>Before the text that stays. Half a secret is none that a pattern knows: one that the cut halves goes with this.</summary>
+    /// <summary>
+    /// Extra characters that are read before the kept text and then discarded. A secret that truncation cuts in half matches no pattern, so
+    /// it is dropped with this margin.
+    /// </summary>
     private const int Margin = 16 * 1024;
 
-    /// <param name="most">Characters that may stay: of a longer text the end, which tells what happened last.</param>
+    /// <param name="most">
+    /// The maximum number of characters to keep. Of a longer text, the end is kept, because it shows the latest events.
+    /// </param>
     public static SupportItem Prepare(string path, string text, long most = Longest)
     {
         ArgumentNullException.ThrowIfNull(text);
         return Prepare(path, text, most, text.Length);
     }
 
-    /// <summary>Characters at the end of a text that decide what stays.</summary>
+    /// <summary>Returns how many characters from the end of a text are needed to prepare it.</summary>
     internal static int Needed(long most) => Stays(most) + Margin;
 
     private static int Stays(long most) => (int)Math.Clamp(most, 0, Longest);
 
-    /// <param name="length">Characters of the whole, of which <paramref name="text"/> is the end.</param>
+    /// <param name="length">The length of the whole text, of which <paramref name="text"/> is the end.</param>
     internal static SupportItem Prepare(string path, string text, long most, long length)
     {
         var longest = Stays(most);
-        // Masking takes a second for some megabytes, so only what may stay is masked.
+        // Masking takes about a second for a few megabytes, so mask only the part that may be kept.
         var start = Math.Max(text.Length - Needed(most), 0);
         var isCut = start > 0 || text.Length < length;
         var masked = SecretPatterns.Mask(text[start..]);
@@ -44,9 +49,9 @@ public static class SupportText
     }
 }
 
-/// <summary>One file of a support bundle, as it came out.</summary>
-/// <param name="Path">Inside the bundle, such as <c>nodes/w1/cilium-agent.log</c>.</param>
-/// <param name="Text">Null when it could not be had.</param>
-/// <param name="Problem">Why not, or what was cut off; null when all is there.</param>
+/// <summary>One file of a support bundle.</summary>
+/// <param name="Path">The path inside the bundle, such as <c>nodes/w1/cilium-agent.log</c>.</param>
+/// <param name="Text">The content; null if it could not be collected.</param>
+/// <param name="Problem">Why the content is missing or truncated; null if it is complete.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SupportItem(string Path, string? Text, string? Problem);

@@ -7,14 +7,14 @@ using Slipway.Core.Evidence.Criteria;
 
 namespace Slipway.Core.Troubles;
 
-/// <summary>Judges what a running agent says of itself, of other nodes and of its addresses.</summary>
+/// <summary>Checks a running Cilium agent's reported health, its connectivity to other nodes, and its free pod addresses.</summary>
 internal static partial class AgentCondition
 {
     private const int MaxNamed = 5;
 
-    /// <param name="status">As <c>cilium-dbg status</c> tells it.</param>
-    /// <param name="values">Values of Cilium's chart: they may switch parts off.</param>
-    /// <param name="used">Addresses that pods have, as Cilium writes it: <c>IPv4: 5/254 allocated from 10.244.1.0/24</c>.</param>
+    /// <param name="status">The output of <c>cilium-dbg status</c>.</param>
+    /// <param name="values">The values of Cilium's chart, which may disable components.</param>
+    /// <param name="used">The IPAM status as Cilium reports it, such as <c>IPv4: 5/254 allocated from 10.244.1.0/24</c>.</param>
     public static IEnumerable<CheckLine> Judge(string node, CiliumAgentStatus status, JsonObject values, string? used)
     {
         var sick = AgentHealthJudge.FindProblems(status, values);

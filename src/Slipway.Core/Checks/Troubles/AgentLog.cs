@@ -17,11 +17,11 @@ public sealed partial class AgentLog
 
     private long _lines;
 
-    /// <summary>One line of a checkup for each failure that still holds; empty when there is none.</summary>
+    /// <summary>One check result for each unresolved failure.</summary>
     public IReadOnlyList<CheckLine> Failures => [.. _found.Values.OrderBy(finding => finding.First).Select(Describe)];
 
     /// <summary>Reads the next line.</summary>
-    /// <param name="text">As the agent, or the container runtime, wrote it.</param>
+    /// <param name="text">The line as the agent or the container runtime wrote it.</param>
     public void Add(string text)
     {
         var line = text.AsSpan(0, Math.Min(text.Length, LongestLine));
@@ -29,7 +29,7 @@ public sealed partial class AgentLog
         _lines++;
         foreach (var trouble in LogTroubles.All)
         {
-            // A log can name thousands of policies, so only those of this line are looked at.
+            // A log can mention thousands of policies, so look up only the findings for this line's subject.
             if (trouble.Solved is { } solved && _found.ContainsKey((trouble.Id, about)) && solved.IsMatch(line))
             {
                 _found.Remove((trouble.Id, about));
@@ -68,7 +68,7 @@ public sealed partial class AgentLog
         return "";
     }
 
-    /// <summary>The error, or the message if there is none.</summary>
+    /// <summary>Returns the line's error field, or its message if it has no error field.</summary>
     private static string Quote(string line)
     {
         var match = Error().Match(line) is { Success: true } error ? error : Message().Match(line);
@@ -85,6 +85,6 @@ public sealed partial class AgentLog
     [GeneratedRegex("\\bmsg=\"((?:[^\"\\\\]|\\\\.)+)")]
     private static partial Regex Message();
 
-    /// <param name="First">Number of the line that first tells of it.</param>
+    /// <param name="First">The number of the first line that reports the failure.</param>
     private sealed record Finding(LogTrouble Trouble, string Line, string About, long First);
 }

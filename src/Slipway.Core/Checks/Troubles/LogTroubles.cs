@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Troubles;
 
-/// <summary>All failures that are recognised. A line counts for the first that matches, so the more specific ones come first.</summary>
+/// <summary>
+/// The known failures in the log of Cilium's agent. The first matching pattern wins, so more specific patterns come first.
+/// </summary>
 internal static class LogTroubles
 {
     private const string NoAcceleration = "set cilium.acceleration: disabled, then run 'slipway up'; services work without it";
@@ -133,18 +135,20 @@ internal static class LogTroubles
         ),
     ];
 
-    /// <summary>Lines of an agent that goes on all the same.</summary>
+    /// <summary>Matches failures after which the agent keeps running.</summary>
     public static Regex Survived { get; } = LogPattern("best-effort|disabling the feature|events queue is full");
 
     private static Regex Imported => LogPattern("Imported CiliumNetworkPolicy");
 
-    /// <summary>Takes linear time, whatever a log holds.</summary>
+    /// <summary>Creates a non-backtracking regex, which takes linear time on any log content.</summary>
     private static Regex LogPattern(string pattern) =>
         new(pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
 }
 
-/// <summary>A failure that Cilium's agent tells in its log, with its cause and what to do.</summary>
-/// <param name="Id">Such as <c>xdp.slot</c>; stable, for scripts.</param>
-/// <param name="Pattern">Matches one line, in the words of all supported releases.</param>
-/// <param name="Solved">A later line that shows the end of it; null when only a restart of the agent does.</param>
+/// <summary>A known failure in the log of Cilium's agent, with its cause and fix.</summary>
+/// <param name="Id">The failure's ID, such as <c>xdp.slot</c>. IDs are stable, because scripts use them.</param>
+/// <param name="Pattern">Matches the failure's log line in all supported Cilium releases.</param>
+/// <param name="Solved">
+/// Matches a later line that shows that the failure is resolved; null if only restarting the agent resolves it.
+/// </param>
 internal sealed record LogTrouble(string Id, Regex Pattern, string Cause, string Fix, Regex? Solved = null);

@@ -2,14 +2,14 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Verdicts;
 
-/// <summary>Replaces each suggested command that Slipway would refuse by the way out of that refusal.</summary>
+/// <summary>Replaces each suggested command that Slipway would refuse with the fix for that refusal.</summary>
 /// <param name="findRefusals">Returns the reasons why a command would be refused, in the order in which they must be fixed.</param>
 internal sealed class AdviceCheck(Func<AdvisedCommand, IReadOnlyList<ChangeRefusal>> findRefusals)
 {
     /// <summary>Creates a check for a view that knows only the refusals of its own plan.</summary>
     public static AdviceCheck ForPlan(Plan plan) => new(command => command.IsFullUp ? plan.Refusals : []);
 
-    /// <summary>Returns a check that asks another one about a full 'up', which may first edit the spec.</summary>
+    /// <summary>Returns a check that delegates to <paramref name="other"/> for a full 'up', which may first edit the spec.</summary>
     public AdviceCheck WithFullUpOf(AdviceCheck other) => new(command => (command.IsFullUp ? other : this).FindRefusals(command));
 
     public NextStep Correct(NextStep step) => Correct(step, refused: []);

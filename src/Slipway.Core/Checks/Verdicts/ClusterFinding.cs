@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Verdicts;
 
-/// <summary>One thing that is wrong with a cluster. Its names are those of the JSON of 'status' and 'doctor'.</summary>
+/// <summary>One problem of a cluster. The property names are those in the JSON output of 'status' and 'doctor'.</summary>
 /// <param name="Subject">A validator, a node, an object or the cluster.</param>
 /// <param name="Problem">One sentence, with the cause.</param>
-/// <param name="Step">Null when the problem's own text has it.</param>
+/// <param name="Step">The next step; null if the problem's text already includes it.</param>
 internal sealed record ClusterFinding(FindingKind Kind, string Subject, string Problem, [property: JsonIgnore] NextStep? Step)
 {
     public string? Fix => Step?.ToString();
@@ -36,7 +36,7 @@ internal sealed record ClusterFinding(FindingKind Kind, string Subject, string P
         };
 }
 
-/// <summary>From the worst to the most harmless.</summary>
+/// <summary>The kinds of finding, from most to least severe.</summary>
 internal enum FindingKind
 {
     RunningTwice,
@@ -44,7 +44,7 @@ internal enum FindingKind
     /// <summary>etcd is split, has lost its data, or is in the middle of a restore.</summary>
     Etcd,
 
-    /// <summary>Comes before validators and nodes, which may only suffer from it.</summary>
+    /// <summary>Ranks above validator and node findings, which may only be its symptoms.</summary>
     NoNetwork,
     Silent,
     NoKubernetes,

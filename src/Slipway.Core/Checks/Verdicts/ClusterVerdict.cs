@@ -6,27 +6,27 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Verdicts;
 
-/// <summary>All that a verdict is made of. A view leaves empty what it has not asked for.</summary>
+/// <summary>The input of a cluster verdict. A view leaves the facts that it did not query empty.</summary>
 internal sealed record VerdictFacts(string Cluster)
 {
     public IReadOnlyList<NodeCondition> Nodes { get; init; } = [];
 
-    /// <summary>Running nodes that Talos or Kubernetes does not call ready.</summary>
+    /// <summary>Running nodes that Talos or Kubernetes reports as not ready.</summary>
     public IReadOnlyList<string> NotReady { get; init; } = [];
 
-    /// <summary>There is a cluster, and its Kubernetes API does not answer.</summary>
+    /// <summary>True if the cluster exists and its Kubernetes API is unreachable.</summary>
     public bool IsApiSilent { get; init; }
 
     /// <summary>No control plane lists the members of etcd, and at least one reports that there is no leader.</summary>
     public bool HasLeaderlessEtcd { get; init; }
 
-    /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
+    /// <summary>True if the API is unreachable because the secrets file lacks its CA. 'up' then refuses the pending changes.</summary>
     public bool HasOtherKubernetesCa { get; init; }
 
-    /// <summary>Null for a view that knows only the refusals in <see cref="Pending"/>.</summary>
+    /// <summary>The check for suggested commands; null for a view that knows only the refusals in <see cref="Pending"/>.</summary>
     public AdviceCheck? AdviceCheck { get; init; }
 
-    /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
+    /// <summary>The advice for a cluster without Cilium; null if Cilium is installed, or if that is unknown.</summary>
     public Advice? MissingNetwork { get; init; }
 
     public IReadOnlyList<ClusterFinding> UpgradeFindings { get; init; } = [];
@@ -35,7 +35,7 @@ internal sealed record VerdictFacts(string Cluster)
 
     public IReadOnlyList<ValidatorReport> Reports { get; init; } = [];
 
-    /// <summary>Each of its actions counts as a difference from the spec.</summary>
+    /// <summary>The pending plan. Each of its actions counts as a difference from the spec.</summary>
     public Plan Pending { get; init; } = new([], []);
 
     public IReadOnlyList<ReinstallRequest> Approvals { get; init; } = [];
@@ -50,8 +50,8 @@ internal sealed record VerdictFacts(string Cluster)
 }
 
 /// <summary>
-/// What is wrong with a cluster, worst first, and the command that mends it. 'status', 'doctor', the status page and the webhook all show
-/// this one. A cause is told once: whatever follows from a node that is away is part of that node's finding.
+/// The problems of a cluster, worst first, each with the command that fixes it. 'status', 'doctor', the status page and the webhook all
+/// show this verdict. Each cause is reported once: the consequences of an unreachable node are part of that node's finding.
 /// </summary>
 internal sealed class ClusterVerdict
 {
@@ -65,7 +65,7 @@ internal sealed class ClusterVerdict
     private ClusterVerdict(VerdictFacts facts)
     {
         _facts = facts;
-        // On day 0 the blank machines are the plan, and no fault.
+        // Before the cluster exists, blank machines are expected and are not a fault.
         var runs = facts.Nodes.Any(node => node.State == NodeState.Running);
         _away = [.. facts.Nodes.Where(node => node.IsAway || node.IsMissing || (runs && node.State == NodeState.New))];
         var missing = _away.Count(IsControlPlane);
@@ -90,13 +90,13 @@ internal sealed class ClusterVerdict
         Findings = [.. Sort(all).Select(AvoidFailedImage).Select(AvoidRefusedCommands)];
     }
 
-    /// <summary>Worst first; empty when all that was asked for is well.</summary>
+    /// <summary>The findings, worst first; empty if everything that was checked is healthy.</summary>
     public IReadOnlyList<ClusterFinding> Findings { get; }
 
-    /// <summary>The validators that vote; empty while they cannot be asked.</summary>
+    /// <summary>The voting validators; empty if they cannot be queried.</summary>
     public IReadOnlyList<ValidatorCondition> Validators { get; }
 
-    /// <summary>So many control planes are away that etcd and Kubernetes cannot answer.</summary>
+    /// <summary>True if so many control planes are down that etcd and Kubernetes cannot respond.</summary>
     public bool LacksControlPlanes { get; }
 
     private IEnumerable<UnmetVerification> UnexplainedProblems => _facts.Pending.Problems.Where(problem => !ExplainsNode(problem.Node));
@@ -108,7 +108,7 @@ internal sealed class ClusterVerdict
 
     public static ClusterVerdict Decide(VerdictFacts facts) => new(facts);
 
-    /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
+    /// <summary>True if a finding already explains the node's state, so that the node's errors would only repeat it.</summary>
     public bool ExplainsNode(string? name) => _away.Exists(node => node.Node.Name == name);
 
     public bool Explains(UnknownPart part) => part.Node is null ? LacksControlPlanes && part.Advice is null : ExplainsNode(part.Node);
@@ -122,7 +122,10 @@ internal sealed class ClusterVerdict
             validator.Name == warning.Validator && validator.Fault is { } fault && (warning.Advice ?? fault) == fault
         );
 
-    /// <summary>Validators are asked through Kubernetes, and one without a pod of Slipway's through Cilium's agent.</summary>
+    /// <summary>
+    /// True if the validator could not be queried. Queries go through Kubernetes, or through Cilium's agent for a validator without a
+    /// Slipway pod.
+    /// </summary>
     private bool IsUnasked(ValidatorReport report) =>
         _facts.IsApiSilent || (_facts.MissingNetwork is not null && report is { State: ValidatorState.Silent, Pod: null });
 
@@ -142,8 +145,8 @@ internal sealed class ClusterVerdict
     }
 
     /// <summary>
-    /// No advice can be followed without the secrets, and little without an API server. A wrong address in the spec and a stale etcd
-    /// member stop the repair of other nodes.
+    /// Sorts the findings by severity, with prerequisites first. No advice can be followed without the secrets file, and little without an
+    /// API server. A wrong address in the spec and a stale etcd member block the repair of other nodes.
     /// </summary>
     private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
         findings
@@ -210,7 +213,10 @@ internal sealed class ClusterVerdict
         return problem?.Step ?? fault.Step;
     }
 
-    /// <summary>Whatever 'up' is suggested for, it would also repeat a failed upgrade, which can overwrite the working system.</summary>
+    /// <summary>
+    /// Makes advice to run 'up' correct a failed image first. Any full 'up' would repeat the failed upgrade, which can overwrite the
+    /// working system.
+    /// </summary>
     private ClusterFinding AvoidFailedImage(ClusterFinding finding)
     {
         var failed = _facts.Pending.Actions.FirstOrDefault(action => action.HasFailedBefore);
@@ -229,13 +235,13 @@ internal sealed class ClusterVerdict
         return finding.Step is null ? finding : finding with { Step = check.Correct(finding.Step) };
     }
 
-    /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>
+    /// <summary>Returns the step that approves the node's install, if the daemon has planned an install.</summary>
     private NextStep? FindApproval(string? node) =>
         _facts.Approvals.FirstOrDefault(request => request.Node == node) is { } request
             ? new(NodeFixes.WithFingerprint, request.Command)
             : null;
 
-    /// <summary>Judges, node by node, the validators that do not vote or that the spec does not have.</summary>
+    /// <summary>Evaluates, node by node, the validators that do not vote or that are not in the spec.</summary>
     private IEnumerable<(ClusterFinding Finding, List<string> Nodes, string? AwayNode)> FindOtherValidators(
         IReadOnlyList<ValidatorReport> reports
     )

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Versions;
 
-/// <summary>The table of versions as a result for people and scripts.</summary>
-/// <param name="Date">Of the table, as all days: <c>2026-12-26</c>.</param>
+/// <summary>The version table in the form that is printed as text or JSON.</summary>
+/// <param name="Date">The table's date. All dates have the form <c>2026-12-26</c>.</param>
 internal sealed record KnownVersions(
     string Date,
     IReadOnlyList<KnownVersions.Release> Releases,
@@ -32,7 +32,7 @@ internal sealed record KnownVersions(
             [.. table.Failures.Select(Failure.Create)]
         );
 
-    /// <param name="Kubernetes">The lines that this Talos takes, or that this Cilium was tested with.</param>
+    /// <param name="Kubernetes">The Kubernetes minor versions that this Talos supports, or that this Cilium was tested with.</param>
     internal sealed record Release(
         string Product,
         string Line,

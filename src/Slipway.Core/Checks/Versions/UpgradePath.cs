@@ -1,10 +1,12 @@
 namespace Slipway.Core.Versions;
 
 /// <summary>One edit of a spec towards the newest known versions.</summary>
-/// <param name="Key">Such as <c>talos.version</c>.</param>
+/// <param name="Key">The spec key, such as <c>talos.version</c>.</param>
 internal sealed record UpgradeStep(string Key, ReleaseVersion Version);
 
-/// <summary>Leads a spec to the newest known versions, one change at a time, so that they fit together after every step.</summary>
+/// <summary>
+/// Plans the upgrade of a spec to the newest known versions, one change at a time, so that the versions are compatible after every step.
+/// </summary>
 internal static class UpgradePath
 {
     /// <returns>Null when the table has no further step, or does not know one of the versions.</returns>

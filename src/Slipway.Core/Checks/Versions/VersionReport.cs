@@ -10,7 +10,7 @@ internal sealed record RunningVersions(IReadOnlyList<(KnownProduct Product, Rele
     public static RunningVersions NotAsked { get; } = new([], []);
 }
 
-/// <summary>The result of 'slipway versions': what the spec names and what runs, beside what the table knows.</summary>
+/// <summary>The result of 'slipway versions': the spec's versions and the running versions, compared with the version table.</summary>
 /// <param name="Date">The date of the version table.</param>
 /// <param name="Next">Null when the table has no further step, or when the cluster has to catch up with its spec first.</param>
 internal sealed record VersionReport(
@@ -90,7 +90,9 @@ internal sealed record VersionReport(
         return "none; these are the newest known versions that were tested together";
     }
 
-    /// <summary>Patch and end of life are those of the oldest version that runs or is wanted.</summary>
+    /// <summary>
+    /// Builds a product's row. The newest patch release and the end of life are those of the oldest running or wanted version.
+    /// </summary>
     private static Row Describe(KnownProduct product, IEnumerable<ReleaseVersion> wanted, IEnumerable<ReleaseVersion> seen, DateOnly today)
     {
         var line = product.Find(wanted.Concat(seen).Min()!);

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Failures;
 
-/// <summary>What is wrong, and what an operator does about it.</summary>
+/// <summary>A problem, and the operator's next step.</summary>
 /// <param name="Cause">One sentence, without the step.</param>
 internal sealed record Advice(string Cause, NextStep Step)
 {

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Failures;
 
 /// <summary>
-/// A command of slipway that advice names. Words in capitals are for the operator to fill in. The spec and the state folder are added
-/// where it is printed.
+/// A slipway command that advice suggests. Words in capitals are placeholders for the operator to fill in. The options for the spec and the
+/// state folder are added when it is printed.
 /// </summary>
 internal sealed record AdvisedCommand
 {
@@ -28,7 +28,7 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand GuardFilter { get; } = new("xdp mode guard");
 
-    /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>
+    /// <summary>The arguments in shell syntax. Names of nodes and validators need no quotes.</summary>
     public string Arguments { get; }
 
     public bool IsUp => Arguments.Split(' ') is ["up", ..];
@@ -62,7 +62,7 @@ internal sealed record AdvisedCommand
     public static AdvisedCommand RemoveDeadNode(string node, bool switchedOff) =>
         new("node remove", node, Dead, switchedOff ? SwitchedOff : null);
 
-    /// <param name="file">Null restores from the data that the control planes still have.</param>
+    /// <param name="file">The snapshot file; null to restore from the data that the control planes still have.</param>
     /// <param name="blank">A wiped control plane that the restore installs.</param>
     public static AdvisedCommand RestoreEtcd(string? file, IEnumerable<string> dead, string? blank) =>
         new(["etcd restore", file, .. dead.Select(node => Option(Dead, node)), blank is null ? null : Trust(blank)]);
@@ -80,7 +80,7 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand StopValidatorNow(string node) => new("validator stop", node, "--skip-restart-window");
 
-    /// <param name="target">Null lets the switch choose the node that is best when it runs.</param>
+    /// <param name="target">The target node; null to let the switch choose the best node when it runs.</param>
     public static AdvisedCommand Switch(string validator, string? target, bool switchedOff = false) =>
         new("validator switch", validator, switchedOff ? SwitchedOff : null, Option("--to", target));
 

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Failures;
 
-/// <summary>The advice for a cluster that has another CA than its secrets file.</summary>
+/// <summary>The advice for a cluster whose CA differs from the CA in its secrets file.</summary>
 internal static class CaRotation
 {
     public const string Manual = "see docs/how-to/back-up-and-restore.md#rotate-leaked-keys";

@@ -1,9 +1,9 @@
 namespace Slipway.Core.Failures;
 
-/// <summary>Why something that an operator asked for did not happen. One switch in the CLI turns it into an exit code.</summary>
+/// <summary>Why an operation failed. The CLI maps each reason to an exit code.</summary>
 public enum FailureReason
 {
-    /// <summary>Nothing more exact is known.</summary>
+    /// <summary>No more specific reason is known.</summary>
     Unknown,
 
     /// <summary>A file, flag or document that the user gave is wrong.</summary>
@@ -12,16 +12,16 @@ public enum FailureReason
     /// <summary>A check before the first change did not pass.</summary>
     Preflight,
 
-    /// <summary>A check of a node that runs did not pass: it is up, and not fit for its work.</summary>
+    /// <summary>A check of a running node failed: the node is up, but unfit for its work.</summary>
     Unfit,
 
-    /// <summary>Nobody answers at the address: refused, no route, connection cut.</summary>
+    /// <summary>The address is unreachable: connection refused, no route, or connection lost.</summary>
     Unreachable,
 
-    /// <summary>The peer's certificate is not from the CA (or has not the fingerprint) that was expected.</summary>
+    /// <summary>The peer's certificate is not from the expected CA, or lacks the expected fingerprint.</summary>
     UntrustedPeer,
 
-    /// <summary>The peer does not accept our certificate, or our role is too low for the call.</summary>
+    /// <summary>The peer rejects the client certificate, or the certificate's role does not permit the call.</summary>
     PermissionDenied,
 
     /// <summary>The node has no configuration yet, so the call is not served.</summary>
@@ -30,7 +30,7 @@ public enum FailureReason
     /// <summary>The node does not serve this call: wrong role, wrong mode or wrong Talos version.</summary>
     NotSupported,
 
-    /// <summary>The node's state does not allow the call yet; asking again later is right.</summary>
+    /// <summary>The node's state does not allow the call yet; retry later.</summary>
     NotYet,
 
     /// <summary>The object to create already exists.</summary>
@@ -39,7 +39,7 @@ public enum FailureReason
     /// <summary>The requested object does not exist.</summary>
     NotFound,
 
-    /// <summary>The peer says that what we sent is invalid.</summary>
+    /// <summary>The peer rejected the request as invalid.</summary>
     Rejected,
 
     /// <summary>The node is not the one that the spec names: another UUID, MAC, serial, role or cluster.</summary>
@@ -48,19 +48,19 @@ public enum FailureReason
     /// <summary>A deadline passed.</summary>
     TimedOut,
 
-    /// <summary>Slipway refuses because going on could lose data or cut off the node.</summary>
+    /// <summary>Slipway refuses, because continuing could lose data or cut off the node.</summary>
     Unsafe,
 
     /// <summary>The cluster needs a change that the approved plan does not show.</summary>
     NotApproved,
 
-    /// <summary>helm ended with an error.</summary>
+    /// <summary>Helm exited with an error.</summary>
     Helm,
 
-    /// <summary>The Kubernetes API ended a call with an error.</summary>
+    /// <summary>The Kubernetes API returned an error.</summary>
     Kubernetes,
 
-    /// <summary>A file of ours could not be read or written: disk full, no permission, damaged journal.</summary>
+    /// <summary>A local file of Slipway could not be read or written: disk full, no permission, or a damaged journal.</summary>
     LocalState,
 
     /// <summary>Ctrl-C or SIGTERM.</summary>

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Failures;
 
 /// <summary>
-/// Work that advice leaves to the operator. The simulated operator of the seeded tests performs these values, and so checks that the
+/// Work that advice asks the operator to do by hand. In the seeded tests, a simulated operator performs these steps to check that the
 /// advice leads to a healthy cluster.
 /// </summary>
 internal abstract record ManualStep
@@ -29,7 +29,7 @@ internal abstract record ManualStep
     public sealed record EditSpec(string? Node, string Key, string? Value) : ManualStep;
 
     /// <summary>Give each of two nodes the other's address in the spec.</summary>
-    /// <param name="Endpoint">The endpoint to set in the same edit; null if it stays.</param>
+    /// <param name="Endpoint">The endpoint to set in the same edit; null to leave it unchanged.</param>
     public sealed record SwapAddresses(string Node, string Other, string? Endpoint) : ManualStep;
 
     /// <summary>Boot another machine, and add it to the spec as a control plane.</summary>

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Failures;
 
 /// <summary>What an operator does next: a manual step, a command, or both in that order. <see cref="Or"/> offers a choice.</summary>
-/// <param name="Text">Leads up to the command, if there is one: "switch the machine off, then run".</param>
-/// <param name="Command">Null unless the sentence has exactly one command and ends with it.</param>
+/// <param name="Text">The text that precedes the command, if there is one, such as "switch the machine off, then run".</param>
+/// <param name="Command">The command; null unless the text has exactly one command and ends with it.</param>
 internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
 {
     /// <summary>The work that <see cref="Text"/> asks for before the command; null if there is none.</summary>
@@ -22,7 +22,7 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
         }
     }
 
-    // The steps that this one was composed of. A list would break the record's value equality.
+    // The steps that this step is composed of. A list would break the record's value equality.
     private NextStep? First { get; init; }
 
     private NextStep? Second { get; init; }
@@ -44,7 +44,7 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
 
     public static NextStep SeeWhy(AdvisedCommand command) => new("see why with", command);
 
-    /// <summary>Creates a step that repeats the failed command, in the given words.</summary>
+    /// <summary>Creates a step that repeats the failed command, described by <paramref name="text"/>.</summary>
     public static NextStep Retry(string text) => Do(new ManualStep.Retry(), text);
 
     /// <summary>Creates a step that starts with manual work, which <paramref name="text"/> describes.</summary>
@@ -78,7 +78,7 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
         var first = First.Map(replace);
         if (Second is not null)
         {
-            // Two refused commands often have the same way out.
+            // Two refused commands often have the same fix, so drop the duplicate.
             var second = Second.Map(replace);
             var isRepeated = second != Second && second.ListWork().SequenceEqual(first.ListWork());
             return (isRepeated ? first : first.Or(second, Joint)).WithPreface(Preface);

@@ -3,23 +3,23 @@ using System.ComponentModel;
 namespace Slipway.Core.Failures;
 
 /// <summary>
-/// A failure that an operator shall read. The message says what failed, what was expected and what was found; it holds no
-/// secret. An unexpected error stays an ordinary exception.
+/// A failure to show to the operator. The message says what failed, what was expected and what was found, and contains no secrets.
+/// Unexpected errors use ordinary exceptions.
 /// </summary>
 public sealed class SlipwayException(FailureReason reason, string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
     public FailureReason Reason { get; } = reason;
 
-    /// <summary>The node that it happened on, by its name in the spec, when it happened on one.</summary>
+    /// <summary>The spec name of the node on which the failure occurred, if any.</summary>
     public string? Node { get; init; }
 
-    /// <summary>The phase of the run, when there was one; the runner fills it in.</summary>
+    /// <summary>The phase of the run in which the failure occurred, if any. The runner sets it.</summary>
     public string? Phase { get; set; }
 
     public string? Expected { get; init; }
 
-    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    /// <summary>Replaces <see cref="Expected"/> in text output, but not in JSON.</summary>
     internal string? DisplayText { get; init; }
 
     public string? Found { get; init; }
@@ -31,19 +31,23 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
         init => Step = NextStep.FromText(value);
     }
 
-    /// <summary>The <see cref="Hint"/> as a value. It has no options if the hint is only text.</summary>
+    /// <summary>The <see cref="Hint"/> in structured form. It has no options if the hint is only text.</summary>
     internal NextStep? Step { get; init; }
 
-    /// <summary>Another run is changing the cluster. Nothing is wrong with this one.</summary>
+    /// <summary>True if the only problem is that another run is changing the cluster.</summary>
     internal bool IsBusy { get; init; }
 
-    /// <summary>Nothing has gone wrong: the run stops by design until an operator confirms something. Only the wording differs.</summary>
+    /// <summary>
+    /// True if the run stops by design until an operator confirms something. This changes only the wording of the report.
+    /// </summary>
     internal bool IsPlannedStop { get; init; }
 
-    /// <summary>The case of the failure, for a part that reacts to its own failures. Each such part has an enum for it.</summary>
+    /// <summary>
+    /// The specific kind of failure, for a component that handles its own failures. Each such component defines an enum for this.
+    /// </summary>
     internal Enum? Kind { get; init; }
 
-    /// <summary>No answer came in time, to a call or to the attempt to connect. The peer may only be slow: its state is unknown.</summary>
+    /// <summary>True if a call or a connection attempt timed out. The peer may only be slow, so its state is unknown.</summary>
     public bool IsLate
     {
         get => field || Reason == FailureReason.TimedOut;
@@ -51,7 +55,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     }
 
     /// <summary>Returns the same failure with other advice.</summary>
-    /// <param name="found">Null keeps <see cref="Found"/>.</param>
+    /// <param name="found">The new value of <see cref="Found"/>; null to keep it.</param>
     internal SlipwayException WithStep(NextStep? step, string? found = null) =>
         new(Reason, Message, this)
         {
@@ -66,20 +70,20 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
         };
 }
 
-/// <summary>The only advice for a machine that did not answer in time: it may be slow, so nothing that destroys is suggested.</summary>
+/// <summary>The advice for a machine that timed out. The machine may only be slow, so no destructive step is suggested.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LateAnswer
 {
     public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
 
-    /// <summary>The message, with the hint if the answer was late.</summary>
+    /// <summary>Returns the message, with the hint appended after a timeout.</summary>
     internal static string Describe(string? message, bool isLate) => isLate ? $"{message}; {Hint}" : message ?? "";
 
     /// <inheritdoc cref="Describe(string?, bool)"/>
     internal static string Describe(SlipwayException error) => Describe(error.Message, error.IsLate);
 }
 
-/// <summary>Says in an operator's words what ended a connection: .NET tells it in terms of its own classes and settings.</summary>
+/// <summary>Describes a connection failure for operators. .NET's own messages refer to its classes and settings.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConnectionText
 {
@@ -100,15 +104,15 @@ public static class ConnectionText
     }
 }
 
-/// <summary>The kinds of the Kubernetes API's failures that their reason does not tell.</summary>
+/// <summary>Kinds of Kubernetes API failure that the failure reason does not distinguish.</summary>
 internal enum ApiFault
 {
-    /// <summary>The server has got the request, and would refuse it again.</summary>
+    /// <summary>The server received the request and rejected it; a retry would be rejected too.</summary>
     Refused,
 
-    /// <summary>An admission webhook does not answer, which may pass.</summary>
+    /// <summary>An admission webhook does not respond, which may be temporary.</summary>
     WebhookDown,
 
-    /// <summary>A kubelet has started the command, which has not ended in time.</summary>
+    /// <summary>The kubelet started the command, but the command did not finish in time.</summary>
     CommandHangs,
 }

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-#if XDP_AGENT // The node agent compiles this file too, and tests see both.
+#if XDP_AGENT // The node agent compiles this file too, and tests reference both copies.
 namespace Slipway.Agent.Files;
 
 #else
@@ -9,8 +9,8 @@ namespace Slipway.Core.Files;
 #endif
 
 /// <summary>
-/// A file that is written under a hidden name and renamed when it is complete: a crash leaves the old content or the new. A draft that
-/// was not renamed is deleted at the end. All members throw the errors of the file system.
+/// Writes a file atomically: under a hidden name first, renamed when it is complete, so that a crash leaves either the old or the new
+/// content. A draft that was not renamed is deleted on disposal. All members propagate file system errors.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DraftFile : IDisposable
@@ -21,7 +21,7 @@ public sealed class DraftFile : IDisposable
     private readonly string _target;
 
     /// <param name="target">The final path; its folder must exist.</param>
-    /// <param name="isOnlyWriter">Uses a fixed name, so that the next write replaces the draft of a killed process.</param>
+    /// <param name="isOnlyWriter">True to use a fixed draft name, so that the next write replaces the draft of a killed process.</param>
     public DraftFile(string target, UnixFileMode mode = OwnerOnly, bool isOnlyWriter = false)
     {
         _target = Path.GetFullPath(target);
@@ -31,7 +31,9 @@ public sealed class DraftFile : IDisposable
 
     public FileStream Stream { get; }
 
-    /// <summary>Flushes to the disk first; without that, a power cut can leave the final name on an empty file.</summary>
+    /// <summary>
+    /// Flushes the draft to disk and closes it. Without the flush, a power failure can leave an empty file under the final name.
+    /// </summary>
     /// <returns>The draft's path.</returns>
     public string Close()
     {
@@ -63,9 +65,9 @@ public sealed class DraftFile : IDisposable
                 Mode = how,
                 Access = FileAccess.Write,
                 Share = share,
-                // With a buffer, a full disk would fail again at the end and hide the first error.
+                // With a buffer, a full disk would fail again on disposal and hide the first error.
                 BufferSize = 0,
-                // At creation, so that others can never open it.
+                // Set the mode at creation, so that other users can never open the file.
                 UnixCreateMode = mode,
             }
         );

@@ -4,15 +4,15 @@ using System.Runtime.Versioning;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Moves a finished file to a name that nobody has yet. The kernel decides in one step who gets the name;
-/// <see cref="File.Move(string, string, bool)"/> looks first and renames afterwards, so that two writers can both succeed.
+/// Atomically moves a finished file to a name that does not exist yet. <see cref="File.Move(string, string, bool)"/> checks first and
+/// renames afterwards, so two concurrent writers could both succeed.
 /// </summary>
 internal static partial class ExclusiveRename
 {
     /// <summary>EEXIST, the same number on Linux, macOS and the BSDs.</summary>
     private const int Exists = 17;
 
-    /// <summary>EINVAL, which file systems without such a rename answer.</summary>
+    /// <summary>EINVAL, returned by file systems that do not support an exclusive rename.</summary>
     private const int Unsupported = 22;
 
     /// <summary>AT_FDCWD and RENAME_NOREPLACE (Linux), RENAME_EXCL (macOS).</summary>
@@ -20,11 +20,12 @@ internal static partial class ExclusiveRename
     private const uint NoReplace = 1;
     private const uint Exclusive = 4;
 
-    /// <returns>False when the name is taken; the file then stays where it is.</returns>
-    /// <exception cref="IOException">The file system refuses for another reason.</exception>
+    /// <returns>False if the name already exists; the file is then not moved.</returns>
+    /// <exception cref="IOException">The move failed for another reason.</exception>
     public static bool TryMove(string from, string to)
     {
-        // Renaming comes first: a process that is killed leaves no second name. NFS cannot do it, FAT has no hard links.
+        // Try the rename first, because a killed process then leaves no second name behind. NFS lacks exclusive rename, and FAT lacks hard
+        // links.
         var renamed = TryRename(from, to);
         var error = renamed is 0 or Exists ? renamed : TryLink(from, to);
         return error switch
@@ -37,7 +38,7 @@ internal static partial class ExclusiveRename
         };
     }
 
-    /// <returns>0 or the error's number.</returns>
+    /// <returns>0, or the errno.</returns>
     internal static int TryRename(string from, string to)
     {
         try
@@ -48,14 +49,14 @@ internal static partial class ExclusiveRename
         }
         catch (EntryPointNotFoundException)
         {
-            // musl got the function late.
+            // Older versions of musl lack renameat2.
             return Unsupported;
         }
 
         static int ErrorOf(int result) => result == 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
-    /// <returns>0 or the error's number.</returns>
+    /// <returns>0, or the errno.</returns>
     internal static int TryLink(string from, string to)
     {
         if (Link(from, to) != 0)

@@ -32,8 +32,8 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
     }
 
     /// <summary>
-    /// A text that changes when the file behind a path does: by a write, a new mode, a rename over it, or another target of a link on the
-    /// way. Empty when there is no file.
+    /// Returns a stamp that changes whenever the file at a path changes: by a write, a new mode, a rename over it, or a retargeted symlink
+    /// in the path. Empty if the file does not exist.
     /// </summary>
     public static string ReadStamp(string path)
     {
@@ -59,10 +59,10 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
         }
     }
 
-    /// <summary>True for a link, folder, device, pipe or socket: a rename would put a regular file in its place.</summary>
+    /// <summary>True for a link, folder, device, pipe or socket, which a rename would replace with a regular file.</summary>
     public static bool IsSpecial(string path) => Read(path, followLinks: false) is { IsRegular: false };
 
-    /// <summary>Gives an open file this group and this owner, as far as the user may.</summary>
+    /// <summary>Sets this owner and group on an open file, as far as the user has permission.</summary>
     internal void CopyOwnersTo(SafeFileHandle file)
     {
         const uint Unchanged = uint.MaxValue;
@@ -77,7 +77,7 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
         const int NoFollow = 0x20; // AT_SYMLINK_NOFOLLOW
         var answer = new byte[256];
         var flags = followLinks ? 0 : NoFollow;
-        // On Intel the plain name belongs to an older structure.
+        // On Intel Macs, plain fstatat returns an older struct layout.
         var result =
             RuntimeInformation.ProcessArchitecture == Architecture.X64
                 ? StatOnIntelMac(CurrentFolder, path, answer, flags)

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Tells whether others on this machine could have put something into a folder. A state folder's content decides what Slipway does
-/// with a cluster, so one that others may write to is refused, as ssh refuses its own files.
+/// Checks whether other users of this machine can write to a folder. The state folder's content controls what Slipway does to a cluster, so
+/// Slipway refuses a folder that others can write to, as ssh does for its own files.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class FolderOwner
@@ -32,7 +32,7 @@ public static partial class FolderOwner
     /// <summary>Why others could change the folder's content; null when they cannot, or when there is no such folder.</summary>
     public static string? Problem(string folder) => Directory.Exists(folder) ? ProblemOf(folder) : null;
 
-    /// <summary>As <see cref="Problem"/>, for a file or folder that exists.</summary>
+    /// <summary>Like <see cref="Problem"/>, for a file or folder that exists.</summary>
     internal static string? ProblemOf(string path)
     {
         var mode = File.GetUnixFileMode(path);

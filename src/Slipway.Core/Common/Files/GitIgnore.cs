@@ -4,7 +4,9 @@ using System.Text;
 
 namespace Slipway.Core.Files;
 
-/// <summary>Keeps secrets and images out of git, by a <c>.gitignore</c>. That file is the user's: the user's lines stay.</summary>
+/// <summary>
+/// Keeps secrets and images out of git through a <c>.gitignore</c>. The file belongs to the user, so existing lines are preserved.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GitIgnore
 {
@@ -12,7 +14,7 @@ public static class GitIgnore
 
     private const string Installers = "installer-*.tar";
 
-    /// <summary>True when the file lies in a git repository, and the .gitignore beside it does not name it.</summary>
+    /// <summary>True if the file is in a git repository, and the .gitignore next to it does not list it.</summary>
     public static bool IsMissing(string path) => IsInRepository(PrivateFiles.FolderOf(path)) && IsUnlisted(path);
 
     /// <summary>True if the .gitignore next to the file lacks the lines that Slipway writes for it.</summary>
@@ -30,8 +32,11 @@ public static class GitIgnore
         }
     }
 
-    /// <summary>Leaves alone folders like /tmp, and a .gitignore that is a link or somebody else's: see <see cref="IsMissing"/>.</summary>
-    /// <param name="isPrefix">For files whose names begin with the path and end at random.</param>
+    /// <summary>
+    /// Adds a file to the .gitignore next to it. Skips folders like /tmp, and a .gitignore that is a link or belongs to another user;
+    /// <see cref="IsMissing"/> detects these cases.
+    /// </summary>
+    /// <param name="isPrefix">True for files whose names are the path plus a random suffix.</param>
     /// <returns>Whether a line was added.</returns>
     internal static bool Add(string path, bool isPrefix) =>
         Add(PrivateFiles.FolderOf(path), WithDrafts(Pattern(path) + (isPrefix ? "*" : "")));
@@ -39,12 +44,12 @@ public static class GitIgnore
     /// <summary>Adds a file that exists. A read-only folder is no error, because it must not stop a run.</summary>
     internal static bool TryAdd(string path) => Try(() => Add(path, isPrefix: false));
 
-    /// <summary>Adds an image that can be built again, and the folders in which it is built.</summary>
-    /// <param name="specFolder">Its .gitignore gets the line for an image below it.</param>
+    /// <summary>Ignores a rebuildable image and the folders in which it is built.</summary>
+    /// <param name="specFolder">The spec's folder. Its .gitignore gets the line if the image is below it.</param>
     internal static void TryAddImage(string specFolder, string path)
     {
         var folder = UserPaths.IsBelow(specFolder, path) ? specFolder : PrivateFiles.FolderOf(path);
-        // Each change of an installer gives it a new name, and the former files stay.
+        // Use a wildcard for installers, because each change produces a new file name and the previous files remain.
         var name = FileSystemName.MatchesSimpleExpression(Installers, Path.GetFileName(path)) ? Installers : Pattern(path);
         var between = Path.GetRelativePath(folder, path).Split('/').SkipLast(1).Select(Pattern);
         if (folder == specFolder || IsInRepository(folder))
@@ -53,8 +58,10 @@ public static class GitIgnore
         }
     }
 
-    /// <summary>Takes back the two lines that were added for a file. A line without its partner is the user's.</summary>
-    /// <returns>Whether the lines were there, and are gone.</returns>
+    /// <summary>
+    /// Removes the two lines that were added for a file. If only one of them is present, it belongs to the user and is kept.
+    /// </summary>
+    /// <returns>True if the lines were present and were removed.</returns>
     internal static bool TryRemove(string path) =>
         Try(() =>
         {
@@ -81,7 +88,7 @@ public static class GitIgnore
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // For a secret, the caller asks afterwards whether git ignores it.
+            // For a secret, the caller checks afterwards whether git ignores the file.
             return false;
         }
     }
@@ -106,7 +113,7 @@ public static class GitIgnore
         }
         catch (Exception error) when (isShared && error is (IOException or UnauthorizedAccessException))
         {
-            // A colleague's .gitignore must not prevent a backup.
+            // Another user's .gitignore in a shared folder must not prevent a backup.
         }
 
         return false;
@@ -116,7 +123,7 @@ public static class GitIgnore
 
     private static string Read(string ignore) => File.Exists(ignore) ? RegularFile.ReadText(ignore) : "";
 
-    /// <summary>Lines of .gitignore are patterns, and cannot hold a line break or end in a space.</summary>
+    /// <summary>Escapes a file name as a .gitignore pattern, which cannot contain a line break or end in a space.</summary>
     private static string Pattern(string path) =>
         string.Concat(
             Path.GetFileName(path)
@@ -130,12 +137,14 @@ public static class GitIgnore
                 )
         );
 
-    /// <summary>The drafts that a killed process leaves hold the same secrets as their file.</summary>
+    /// <summary>
+    /// Returns the patterns for a file and its drafts. A draft left by a killed process holds the same secrets as the file.
+    /// </summary>
     private static string[] WithDrafts(string name) => [name, DraftFile.NameOf(name, "*")];
 
     private static List<string> FindMissing(string text, string[] patterns)
     {
-        // A line with '!' may take back any line above it.
+        // A line with '!' may negate any line above it.
         var lines = text.Split('\n')
             .Select(line => line.TrimEnd())
             .Reverse()
@@ -144,7 +153,9 @@ public static class GitIgnore
         return lines.Contains("*") ? [] : [.. patterns.Where(file => !lines.Contains(file) && !lines.Contains("/" + file))];
     }
 
-    /// <summary>Follows no link: in a shared folder somebody could lay one to a file of ours at any moment.</summary>
+    /// <summary>
+    /// Appends without following symlinks. In a shared folder, another user could create a link to one of this user's files at any time.
+    /// </summary>
     private static void Append(string ignore, string lines)
     {
         try
@@ -153,7 +164,7 @@ public static class GitIgnore
         }
         catch (IOException) when (Path.Exists(ignore))
         {
-            // It is there already.
+            // The file already exists.
         }
 
         using var file = RegularFile.OpenToAppend(ignore);

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Slipway.Core.Files;
 
-/// <summary>Files and folders for their owner only, written so that a crash leaves the old content or the new, never half.</summary>
+/// <summary>
+/// Creates files and folders that only their owner can access. Writes are atomic: a crash leaves either the old or the new content.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrivateFiles
 {
@@ -15,12 +17,12 @@ public static class PrivateFiles
             return;
         }
 
-        // One by one: CreateDirectory gives the mode to the last of several folders only.
+        // Create the folders one by one, because CreateDirectory applies the mode only to the last folder.
         EnsureFolder(FolderOf(path));
         Guard(path, () => Directory.CreateDirectory(path, DraftFile.OwnerOnly | UnixFileMode.UserExecute));
     }
 
-    /// <summary>Replaces the file's content; on disk when the call returns.</summary>
+    /// <summary>Replaces the file's content, and flushes it to disk before returning.</summary>
     public static void Write(string path, string content)
     {
         EnsureFolder(FolderOf(path));
@@ -47,7 +49,7 @@ public static class PrivateFiles
 
     internal static string FolderOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
 
-    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> when the file system refuses.</exception>
+    /// <exception cref="SlipwayException">The file system operation failed (<see cref="FailureReason.LocalState"/>).</exception>
     internal static void Guard(string path, Action write)
     {
         try

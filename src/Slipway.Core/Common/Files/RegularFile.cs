@@ -6,17 +6,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Reads files that somebody names, whatever they turn out to be: a pipe without a writer, a device without an end or a disk image
-/// must neither hang the program nor fill its memory.
+/// Reads user-supplied paths safely. A pipe without a writer, an endless device or a disk image must neither hang the program nor fill its
+/// memory.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class RegularFile
 {
-    /// <summary>For specs, patches, configs and secrets: a thousand times what they have.</summary>
+    /// <summary>The size limit for specs, patches, configs and secrets, about a thousand times their usual size.</summary>
     public const int LargestText = 64 * 1024 * 1024;
 
-    /// <exception cref="IOException">It is not there, not a regular file, or too large.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
+    /// <exception cref="IOException">The file does not exist, is not a regular file, or is too large.</exception>
+    /// <exception cref="UnauthorizedAccessException">There is no permission to read the file.</exception>
     public static string ReadText(string path, int most = LargestText) => Decode(ReadBytes(path, most));
 
     /// <summary>Decodes a file's content as UTF-8, unless a byte order mark names another encoding.</summary>
@@ -32,7 +32,7 @@ public static partial class RegularFile
         using var file = IsInherited(path) ? File.OpenRead(path) : Open(path);
         using var content = new MemoryStream();
         var buffer = new byte[64 * 1024];
-        // Counted while reading: a device such as /dev/zero has the length 0 and no end.
+        // Count while reading, because a device such as /dev/zero reports length 0 and never ends.
         for (int read; (read = file.Read(buffer)) > 0; )
         {
             if (content.Length + read > most)
@@ -46,7 +46,7 @@ public static partial class RegularFile
         return content.ToArray();
     }
 
-    /// <summary>For files that are read piece by piece.</summary>
+    /// <summary>Opens a regular file for streaming.</summary>
     /// <inheritdoc cref="ReadText"/>
     public static FileStream Open(string path)
     {
@@ -67,8 +67,8 @@ public static partial class RegularFile
     }
 
     /// <summary>
-    /// True for what the shell opened for this command, as with <c>9&lt; &lt;(sops decrypt secrets.yaml)</c>: such a pipe has a writer,
-    /// and keeps decrypted files off the disk.
+    /// True for a descriptor that the shell opened for this command, as with <c>9&lt; &lt;(sops decrypt secrets.yaml)</c>. Such a pipe has
+    /// a writer, and keeps decrypted files off the disk.
     /// </summary>
     public static bool IsInherited(string path) =>
         path.StartsWith("/dev/fd/", StringComparison.Ordinal) || path.StartsWith("/proc/self/fd/", StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public static partial class RegularFile
         return new FileStream(OpenWithoutWaiting(path, flags), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>.NET's own way to open waits for ever on a pipe that nobody writes to.</summary>
+    /// <summary>Opens a file with O_NONBLOCK. .NET's own open blocks forever on a pipe without a writer.</summary>
     private static SafeFileHandle OpenWithoutWaiting(string path, int flags = 0)
     {
         const int Linux = 0x800 | 0x80000; // O_NONBLOCK | O_CLOEXEC, the same on x86-64 and arm64

@@ -4,17 +4,18 @@ using System.Text;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Files that hold secrets: mode 0600, in a folder of mode 0700 when the folder is ours to make, named in a
-/// <c>.gitignore</c> beside them, whole or not there at all, and never overwritten unasked.
+/// Reads and writes files that hold secrets. They have mode 0600, are listed in a <c>.gitignore</c> next to them, are written atomically,
+/// and are overwritten only on request. Folders that Slipway creates for them have mode 0700.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SecretFiles
 {
     private const UnixFileMode OthersMayRead = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    /// <summary>Writes a file that must not be there yet.</summary>
-    /// <exception cref="SlipwayException"><see cref="FailureReason.Unsafe"/> when it is there,
-    /// <see cref="FailureReason.LocalState"/> when it cannot be written.</exception>
+    /// <summary>Writes a file that must not exist yet.</summary>
+    /// <exception cref="SlipwayException">
+    /// <see cref="FailureReason.Unsafe"/> if the file exists, <see cref="FailureReason.LocalState"/> if it cannot be written.
+    /// </exception>
     public static void Create(string path, Sensitive content) => PrivateFiles.Guard(path, () =>
         {
             Prepare(path);
@@ -37,14 +38,14 @@ public static class SecretFiles
         PrivateFiles.Write(path, content.Reveal());
     }
 
-    /// <summary>The content, with a warning when others on this machine can read the file.</summary>
+    /// <summary>Reads the file, and returns a warning if other users of this machine can read it.</summary>
     /// <exception cref="SlipwayException"><see cref="FailureReason.BadInput"/> when there is no such file,
     /// <see cref="FailureReason.Unsafe"/> when others may have written it,
     /// <see cref="FailureReason.LocalState"/> when it cannot be read.</exception>
     public static (Sensitive Content, IReadOnlyList<Diagnostic> Findings) Read(string path) => Read(path, _ => false);
 
     /// <inheritdoc cref="Read(string)"/>
-    /// <param name="isCiphertext">Tells the content that may have any mode and owner.</param>
+    /// <param name="isCiphertext">Returns true for encrypted content, for which any mode and owner is accepted.</param>
     internal static (Sensitive Content, IReadOnlyList<Diagnostic> Findings) Read(string path, Func<string, bool> isCiphertext)
     {
         string text;
@@ -52,7 +53,7 @@ public static class SecretFiles
         string? problem;
         try
         {
-            // A pipe of the shell is nobody else's, and has no owner that would tell.
+            // A pipe from the shell is private to this user, and has no meaningful owner to check.
             problem = RegularFile.IsInherited(path) ? null : FolderOwner.ProblemOf(path);
             text = RegularFile.ReadText(path);
             mode = File.GetUnixFileMode(path);
@@ -66,7 +67,8 @@ public static class SecretFiles
             throw new SlipwayException(FailureReason.LocalState, $"{path} cannot be read: {error.Message}", error);
         }
 
-        // Git keeps neither mode nor owner, and whoever can change this file in a checkout can change the spec too.
+        // Skip the checks for encrypted files. Git preserves neither mode nor owner, and whoever can change this file in a checkout can
+        // change the spec too.
         if (isCiphertext(text))
         {
             return (new Sensitive(text), []);
@@ -90,7 +92,7 @@ public static class SecretFiles
         return (new Sensitive(text), (mode & OthersMayRead) == 0 || IsForPod(path, mode) ? [] : [WorldReadable(path, mode)]);
     }
 
-    /// <param name="isPrefix">For files whose names begin with the path and end at random.</param>
+    /// <param name="isPrefix">True for files whose names are the path plus a random suffix.</param>
     internal static void Prepare(string path, bool isPrefix = false)
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
@@ -98,8 +100,8 @@ public static class SecretFiles
     }
 
     /// <summary>
-    /// The kubelet mounts a Secret as links into a folder '..data' that it swaps. The files are root's, and a pod that is not root reads
-    /// them by its group, which nobody else has there.
+    /// True for a mounted Kubernetes Secret that is not world-readable. The kubelet mounts a Secret as links into a '..data' folder. The
+    /// files belong to root, so a non-root pod reads them through its group, which no other user in the pod has.
     /// </summary>
     private static bool IsForPod(string path, UnixFileMode mode)
     {

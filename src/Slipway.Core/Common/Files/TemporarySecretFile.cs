@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// A file with secrets for a program that is started next. It is deleted with this object, or by the next run when this process is killed.
-/// The kernel keeps it locked until both this process and the program have ended, however they end.
+/// A temporary file that passes secrets to a child process. It is deleted on disposal, or by the next run if this process is killed. The
+/// kernel keeps it locked until both this process and the child have exited, however they exit.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class TemporarySecretFile : IDisposable
@@ -19,13 +19,13 @@ public sealed partial class TemporarySecretFile : IDisposable
     private TemporarySecretFile(FileStream file)
     {
         _file = file;
-        // .NET closes its own descriptors in programs that it starts, but not a duplicate.
+        // .NET closes its own descriptors in child processes, but a duplicate is inherited.
         _inherited = new SafeFileHandle(Duplicate((int)file.SafeFileHandle.DangerousGetHandle()), ownsHandle: true);
     }
 
     public string Path => _file.Name;
 
-    /// <param name="name">How the file's name begins.</param>
+    /// <param name="name">The prefix of the file's name.</param>
     /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> when it cannot be written.</exception>
     public static TemporarySecretFile Create(string folder, string name, Sensitive content)
     {
@@ -56,7 +56,7 @@ public sealed partial class TemporarySecretFile : IDisposable
         {
             try
             {
-                // One that is empty may be about to be locked, and holds no secret.
+                // Skip an empty file: it holds no secret, and its creator may be about to lock it.
                 if (file.Length > 0)
                 {
                     using var free = file.Open(FileMode.Open, FileAccess.ReadWrite, FileShare.None);

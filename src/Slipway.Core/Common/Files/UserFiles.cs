@@ -4,8 +4,8 @@ using System.Text;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Writes files that belong to the user and hold no keys, such as the spec or a report. A file that exists keeps its mode, owner and
-/// group, and keeps its content when the write fails. All members throw the errors of the file system.
+/// Writes files that belong to the user and hold no keys, such as the spec or a report. An existing file keeps its mode, owner and group,
+/// and keeps its content if the write fails. All members propagate file system errors.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles
@@ -15,8 +15,8 @@ public static class UserFiles
         Replace(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path, content);
 
     /// <summary>
-    /// Creates or replaces an output file. One that cannot be renamed over is written in place, and a failed write damages it: a link, a
-    /// device such as /dev/stdout, a mounted file, or a file in a folder that is not writable.
+    /// Creates or replaces an output file. A target that a rename cannot replace is written in place, so a failed write damages it. This
+    /// applies to a link, a device such as /dev/stdout, a mounted file, and a file in a read-only folder.
     /// </summary>
     public static void Write(string path, string content)
     {
@@ -34,7 +34,7 @@ public static class UserFiles
         {
             if (File.Exists(path))
             {
-                // A rename would replace a read-only file too.
+                // Check write permission first, because a rename would also replace a read-only file.
                 File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite).Dispose();
             }
 

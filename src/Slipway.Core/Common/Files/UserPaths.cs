@@ -2,14 +2,14 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Files;
 
-/// <summary>Paths as people write them. No shell expands the <c>~</c> in a file or in <c>--file=~/x</c>.</summary>
+/// <summary>Resolves user-supplied paths. The shell does not expand a <c>~</c> inside a file or in <c>--file=~/x</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserPaths
 {
     /// <summary>Returns the absolute path, with a leading <c>~</c> as the home folder.</summary>
-    /// <param name="folder">Where a relative path starts.</param>
+    /// <param name="folder">The base folder for a relative path.</param>
     /// <param name="home">Null for the home folder of this process.</param>
-    /// <exception cref="BadInputException">It is unclear what the <c>~</c> means.</exception>
+    /// <exception cref="BadInputException">The meaning of the <c>~</c> is ambiguous.</exception>
     public static string Resolve(string path, string folder, string? home = null)
     {
         var literal = Path.GetFullPath(path, folder);
@@ -27,7 +27,7 @@ public static class UserPaths
             );
         }
 
-        // Earlier releases made such a folder, and it may hold the only copy of a cluster's secrets.
+        // Earlier releases created a literal '~' folder, which may hold the only copy of a cluster's secrets.
         if (Path.Exists(literal))
         {
             throw Unclear(

@@ -17,7 +17,7 @@ public sealed class ProxySettings
     private readonly string? _url;
     private readonly string _source;
 
-    /// <summary>Null when no host bypasses the proxy, not even loopback.</summary>
+    /// <summary>The hosts that bypass the proxy; null if none does, not even loopback.</summary>
     private readonly string[]? _exceptions;
 
     private ProxySettings(string? url, string source, string[]? exceptions)
@@ -44,11 +44,14 @@ public sealed class ProxySettings
         string? Read(string name) => new[] { name, name.ToLowerInvariant() }.Select(variable).FirstOrDefault(text => text?.Length > 0);
     }
 
-    /// <summary>For all hosts, as the <c>proxy-url</c> of a talosconfig.</summary>
+    /// <summary>Creates settings that use one proxy for all hosts, like the <c>proxy-url</c> of a talosconfig.</summary>
     /// <param name="url"><c>direct</c> for no proxy.</param>
     public static ProxySettings FromUrl(string url) => url == "direct" ? None : new ProxySettings(url, "proxy-url", null);
 
-    /// <summary>Returns null for a direct connection. A wrong URL is reported only here, so offline commands work.</summary>
+    /// <summary>
+    /// Returns the proxy for a host; null for a direct connection. An invalid URL is reported only here, so that offline commands still
+    /// work.
+    /// </summary>
     /// <exception cref="ProxyException">The URL is wrong.</exception>
     internal ProxyServer? Find(string host, int port)
     {
@@ -97,14 +100,14 @@ public sealed class ProxySettings
             return IpText.TryParse(name, out var other) && other.Equals(address);
         }
 
-        // example.org stands for itself and its subdomains; .example.org and *.example.org for the subdomains alone.
+        // example.org matches itself and its subdomains; .example.org and *.example.org match only the subdomains.
         return host.Equals(name, StringComparison.OrdinalIgnoreCase)
             || host.EndsWith($".{name.TrimStart('*').TrimStart('.')}", StringComparison.OrdinalIgnoreCase);
     }
 }
 
-/// <param name="Host">An IPv6 address has no brackets.</param>
-/// <param name="Source">The setting that names it, for messages.</param>
+/// <param name="Host">The proxy's host. An IPv6 address has no brackets.</param>
+/// <param name="Source">The setting that configured the proxy, for messages.</param>
 internal sealed record ProxyServer(string Scheme, string Host, int Port, string Source)
 {
     /// <summary>Empty without a login.</summary>
@@ -124,7 +127,7 @@ public enum ProxyFailure
     /// <summary>The URL or the login is wrong: waiting does not help.</summary>
     Settings,
 
-    /// <summary>The proxy itself does not answer, or not in its protocol.</summary>
+    /// <summary>The proxy itself does not respond, or responds in the wrong protocol.</summary>
     Proxy,
 
     /// <summary>The proxy cannot or may not connect to the target.</summary>

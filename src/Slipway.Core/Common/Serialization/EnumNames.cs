@@ -6,8 +6,8 @@ using System.Text.Json.Serialization;
 namespace Slipway.Core.Serialization;
 
 /// <summary>
-/// Writes every enum by its names, in the spelling of <paramref name="policy"/>. <see cref="JsonStringEnumConverter"/> does the same with
-/// code that it makes at run time, which a program that is compiled ahead of time cannot.
+/// Serializes every enum by name, using <paramref name="policy"/>. <see cref="JsonStringEnumConverter"/> does the same, but needs runtime
+/// code generation, which Native AOT lacks.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class EnumNames(JsonNamingPolicy policy) : JsonConverterFactory
@@ -65,5 +65,7 @@ public class EnumNames(JsonNamingPolicy policy) : JsonConverterFactory
     }
 }
 
-/// <summary>As in the state folder. An attribute can only name a converter that takes no argument.</summary>
+/// <summary>
+/// Serializes enums in camelCase, as in the state folder. An attribute can only name a converter without constructor arguments.
+/// </summary>
 internal sealed class CamelCaseEnums() : EnumNames(JsonNamingPolicy.CamelCase);

@@ -12,13 +12,15 @@ namespace Slipway.Core.Serialization;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReflectedJson
 {
-    /// <summary>Knows every type, or none where reflection is off: in slipway, and in every trimmed program.</summary>
+    /// <summary>
+    /// Resolves every type by reflection, or no type if reflection is disabled, as it is in slipway and in every trimmed program.
+    /// </summary>
     public static IJsonTypeInfoResolver Resolver => IsEnabled ? new DefaultJsonTypeInfoResolver() : JsonTypeInfoResolver.Combine();
 
     [FeatureSwitchDefinition("System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault")]
     [FeatureGuard(typeof(RequiresUnreferencedCodeAttribute))]
     [FeatureGuard(typeof(RequiresDynamicCodeAttribute))]
-#pragma warning disable IL4000 // How a guard is declared: the analyzer cannot see the switch. The compiler can, and warns if it is on.
+#pragma warning disable IL4000 // The analyzer cannot see the feature switch. The AOT compiler can, and warns if it is on.
     private static bool IsEnabled => JsonSerializer.IsReflectionEnabledByDefault;
 #pragma warning restore IL4000
 }

@@ -28,7 +28,7 @@ internal sealed class Asked
         return (await question(), asked);
     }
 
-    /// <returns>Zero for a question that was asked before the start.</returns>
+    /// <returns>Zero if the query was sent before the start.</returns>
     public TimeSpan Since(Moment start) => _at.Since(start);
 
     public bool IsAfter(Moment start, TimeSpan limit) => Since(start) >= limit;

@@ -1,14 +1,19 @@
 namespace Slipway.Core.Timing;
 
-/// <summary>A moment is the time of its creation, on the steady clock. To judge an answer, use <see cref="Asked"/>.</summary>
+/// <summary>
+/// A point in time on the monotonic clock, taken at creation. To evaluate the response to a query, use <see cref="Asked"/>.
+/// </summary>
 internal sealed class Moment(TimeProvider time)
 {
     private readonly long _timestamp = time.GetTimestamp();
 
-    /// <summary>The age is for reports and for the length of a timer. The analyzer refuses to compare it.</summary>
+    /// <summary>The elapsed time, for reports and timer durations. An analyzer rejects comparisons with it.</summary>
     public TimeSpan Age => time.GetElapsedTime(_timestamp);
 
-    /// <summary>This test is for things that run out whatever anybody answers: a cache, a rest, a timer on a node.</summary>
+    /// <summary>
+    /// True if less than the given time has elapsed. Use it only for expiry that does not depend on a response, such as a cache, a pause or
+    /// a timer on a node.
+    /// </summary>
     public bool IsWithin(TimeSpan last) => Age < last;
 
     /// <returns>Zero if the start is later.</returns>

@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Core.Timing;
 
-/// <summary>These methods ask once, or until a limit, by the rule of <see cref="Asked"/>.</summary>
+/// <summary>Runs a query once, or repeats it until a time limit, following the timing rule of <see cref="Asked"/>.</summary>
 internal static class Polling
 {
     public static Task<(T Answer, Asked Asked)> AskAsync<T>(this TimeProvider time, Func<Task<T>> question) =>
         Asked.AskAsync(time, question);
 
-    /// <summary>This loop has one turn for each attempt, and ends with the first attempt that begins after the limit.</summary>
+    /// <summary>Yields once for each attempt. The last attempt is the first one that starts after the limit.</summary>
     /// <param name="pause">Waits between two attempts.</param>
     /// <returns>Whether the attempt is the last.</returns>
     public static async IAsyncEnumerable<bool> AttemptsAsync(
@@ -33,8 +33,8 @@ internal static class Polling
         CancellationToken cancellationToken
     ) => time.AttemptsAsync(limit, token => Task.Delay(pause, time, token), cancellationToken);
 
-    /// <param name="attempt">Null when it is done; else why not yet.</param>
-    /// <returns>Null when it is done; else the reason of the last attempt.</returns>
+    /// <param name="attempt">Returns null on success, or else the reason to keep waiting.</param>
+    /// <returns>Null on success, or else the last attempt's reason.</returns>
     public static async Task<string?> UntilAsync(
         this IAsyncEnumerable<bool> attempts,
         Func<CancellationToken, Task<string?>> attempt,

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Timing;
 
-/// <summary>A streak tells whether answers have shown the same for long enough, by the rule of <see cref="Asked"/>.</summary>
+/// <summary>Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="Asked"/>.</summary>
 internal sealed class Streak(TimeSpan needed)
 {
     private Moment? _firstArrival;
@@ -8,7 +8,7 @@ internal sealed class Streak(TimeSpan needed)
 
     public bool HasBegun => _firstArrival is not null;
 
-    /// <summary>This call notes an answer that has just arrived.</summary>
+    /// <summary>Records a response that has just arrived, and returns true if the state has held long enough.</summary>
     /// <param name="isSeen">False breaks the streak.</param>
     public bool HasHeld(Asked asked, bool isSeen = true)
     {
@@ -16,7 +16,10 @@ internal sealed class Streak(TimeSpan needed)
         return first is not null && asked.IsAfter(first, needed);
     }
 
-    /// <summary>This call notes an answer that has just arrived. Another state than the last begins a new streak.</summary>
+    /// <summary>
+    /// Records a response that has just arrived, and returns true if its state has been unchanged long enough. A different state starts a
+    /// new streak.
+    /// </summary>
     public bool HasStayed(Asked asked, object state)
     {
         if (!state.Equals(_state))

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Timing;
 
 /// <summary>
-/// A validity is the time for which a lease is surely ours. Make it before the request that takes or renews the lease. It counts by two
-/// clocks: the steady one stands still while a machine sleeps, and the other can be set back.
+/// The time during which this process is certain to hold a lease. Create it before the request that acquires or renews the lease. It uses
+/// two clocks, because the monotonic clock pauses while a machine sleeps, and the wall clock can be set back.
 /// </summary>
 internal sealed class Validity(TimeProvider time, TimeSpan length)
 {

@@ -3,16 +3,16 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;
 
-/// <summary>The result of any judgement: a condition of a run, a check of <c>doctor</c>, a criterion of <c>verify</c>.</summary>
-/// <param name="Reason">What was found, or why nothing was, in the words that an operator needs; null for a condition that is met.</param>
-/// <param name="Node">The node that holds up a condition of the whole cluster, by its name in the spec.</param>
-/// <param name="Cause">Why that node does not answer us; of what failed, what to call it.</param>
+/// <summary>The result of a run's condition, a <c>doctor</c> check or a <c>verify</c> criterion.</summary>
+/// <param name="Reason">What was found, or why nothing was found, worded for an operator; null for a condition that is met.</param>
+/// <param name="Node">The spec name of the node that blocks a cluster-wide condition.</param>
+/// <param name="Cause">Why that node does not respond, or the failure reason of a failed condition.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Verdict(ConditionState State, string? Reason, string? Node = null, FailureReason? Cause = null)
 {
     public static Verdict Met { get; } = new(Outcome.Passed, null);
 
-    /// <summary>The outcome as a run reports it. A run goes on after a warning, and waits for what is unknown.</summary>
+    /// <summary>The outcome as a run reports it. A run continues after a warning, and keeps waiting on an unknown result.</summary>
     public ConditionState State
     {
         get =>
@@ -37,13 +37,13 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
         init => Step = NextStep.FromText(value);
     }
 
-    /// <summary>The <see cref="Fix"/> as a value. It has no options if the fix is only text.</summary>
+    /// <summary>The <see cref="Fix"/> in structured form. It has no options if the fix is only text.</summary>
     internal NextStep? Step { get; init; }
 
-    /// <summary>The item judged: a link, a sysctl, a service; null when there is only one.</summary>
+    /// <summary>The item checked: a link, a sysctl, a service; null when there is only one.</summary>
     internal string? Subject { get; init; }
 
-    /// <summary>How many of what <see cref="Reason"/> names. It differs between nodes that are otherwise alike.</summary>
+    /// <summary>The count of what <see cref="Reason"/> describes. It may differ between nodes whose verdicts are otherwise equal.</summary>
     internal double? Amount { get; init; }
 
     /// <summary>The items that were counted, each with its reason.</summary>
@@ -55,7 +55,7 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
     public static Verdict Waiting(string reason, string? node = null, FailureReason? cause = null) =>
         new(ConditionState.Waiting, reason, node, cause);
 
-    /// <summary>Waiting longer cannot help.</summary>
+    /// <summary>Creates a final failure, which further waiting cannot fix.</summary>
     public static Verdict Failed(string reason, string? node = null, FailureReason cause = FailureReason.Rejected) =>
         new(ConditionState.Failed, reason, node, cause);
 
@@ -123,24 +123,24 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
 
 internal enum Outcome
 {
-    /// <summary>Not as it was asked for, but it may still become so.</summary>
+    /// <summary>The requirement is not met yet, but may still be.</summary>
     Waiting,
 
-    /// <summary>Seen as it was asked for.</summary>
+    /// <summary>The observed state meets the requirement.</summary>
     Passed,
 
-    /// <summary>Works, but not as well as it could, or not for long.</summary>
+    /// <summary>The item works, but is suboptimal or will fail soon.</summary>
     Warning,
 
-    /// <summary>Seen, and not as it was asked for.</summary>
+    /// <summary>The observed state does not meet the requirement.</summary>
     Failed,
 
-    /// <summary>Could not be seen; that is no proof of anything.</summary>
+    /// <summary>The state could not be observed, which proves nothing either way.</summary>
     Unknown,
 
-    /// <summary>Asked for, but not tried.</summary>
+    /// <summary>The check applies, but was not run.</summary>
     Skipped,
 
-    /// <summary>Nothing to judge here.</summary>
+    /// <summary>The check does not apply.</summary>
     NotApplicable,
 }

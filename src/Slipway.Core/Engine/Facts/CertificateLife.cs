@@ -6,12 +6,14 @@ using System.Text;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>When a certificate expires, and from when it is to be renewed.</summary>
-/// <param name="Name">Its file in the state folder, its Secret, or <c>talos-ca</c> and <c>kubernetes-ca</c>.</param>
+/// <summary>When a certificate expires, and when its renewal becomes due.</summary>
+/// <param name="Name">The certificate's file in the state folder, its Secret, <c>talos-ca</c> or <c>kubernetes-ca</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CertificateLife(string Name, DateTimeOffset RenewFrom, DateTimeOffset Expires)
 {
-    /// <summary>An operator who runs Slipway once a month never meets an expired certificate.</summary>
+    /// <summary>
+    /// How long before expiry renewal becomes due. An operator who runs Slipway once a month then never encounters an expired certificate.
+    /// </summary>
     internal static readonly TimeSpan Notice = TimeSpan.FromDays(30);
 
     /// <summary>True when <see cref="RenewFrom"/> had passed at the time of the check.</summary>
@@ -19,7 +21,7 @@ public sealed record CertificateLife(string Name, DateTimeOffset RenewFrom, Date
 
     internal string Day => Expires.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    /// <returns>Null when the text is no certificate.</returns>
+    /// <returns>Null if the text is not a certificate.</returns>
     internal static CertificateLife? FromPem(string name, string pem, DateTimeOffset now)
     {
         try

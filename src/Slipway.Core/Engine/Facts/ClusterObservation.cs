@@ -13,13 +13,13 @@ public sealed record ClusterObservation
 {
     public static ClusterObservation Nothing { get; } = new();
 
-    /// <summary>Null while no control-plane node serves etcd.</summary>
+    /// <summary>The etcd members; null while no control plane serves etcd.</summary>
     public IReadOnlyList<EtcdMember>? Etcd { get; init; }
 
     /// <summary>True if a control plane has listed the members of etcd.</summary>
     internal bool HasEtcdMembers => Etcd is { Count: > 0 };
 
-    /// <summary>True when <see cref="Etcd"/> is null and a control plane gave no answer in time: etcd may be well.</summary>
+    /// <summary>True if <see cref="Etcd"/> is null because a control plane timed out. etcd may still be healthy.</summary>
     internal bool IsEtcdLate { get; init; }
 
     /// <summary>True if the control planes run two etcd clusters. <see cref="Etcd"/> is the current one, if that is known.</summary>
@@ -28,19 +28,22 @@ public sealed record ClusterObservation
     /// <summary>The names of running control planes that were members of etcd, and that the current cluster does not list.</summary>
     internal IReadOnlyList<string> StaleMembers { get; init; } = [];
 
-    /// <summary>The etcd status that each control plane reports; null while none was asked.</summary>
+    /// <summary>The etcd status that each control plane reports; null until they are queried.</summary>
     public IReadOnlyList<EtcdNode>? EtcdNodes { get; init; }
 
-    /// <summary>True when the Kubernetes API says /readyz.</summary>
+    /// <summary>True if the Kubernetes API's /readyz check passes.</summary>
     public bool ApiReady { get; init; }
 
-    /// <summary>Null when the endpoint answered, or was not asked. The API may be ready at a control plane's own address.</summary>
+    /// <summary>
+    /// Why the endpoint is unreachable; null if it responded or was not queried. The API may still be ready at a control plane's own
+    /// address.
+    /// </summary>
     internal EndpointSilence? EndpointSilence { get; init; }
 
-    /// <summary>Before there is a cluster: the answer of another server at the endpoint, if that is to be the virtual IP.</summary>
+    /// <summary>The response of another server at the planned virtual IP. Checked only before the cluster exists.</summary>
     internal string? StrangerAtVirtualIp { get; init; }
 
-    /// <summary>Null while the Kubernetes API does not answer.</summary>
+    /// <summary>The Kubernetes Nodes; null while the Kubernetes API is unreachable.</summary>
     public IReadOnlyList<KubernetesNode>? Nodes { get; init; }
 
     public ReleaseObservation? Release { get; init; }
@@ -52,79 +55,79 @@ public sealed record ClusterObservation
     /// <summary>The revision that pods depend on. A first install that timed out stays failed, although its agents may run.</summary>
     internal ReleaseObservation? RunningRelease => DeployedRelease ?? (HasReadyAgents ? Release : null);
 
-    /// <summary>Read only while no revision of Cilium is deployed.</summary>
+    /// <summary>True if Cilium agents are ready. Queried only while no revision of Cilium is deployed.</summary>
     public bool HasReadyAgents { get; init; }
 
-    /// <summary>True while the release is pending, and the helm that began it may still run.</summary>
+    /// <summary>True while the release is pending, and the Helm process that started it may still be running.</summary>
     internal bool IsHelmRunning { get; init; }
 
-    /// <summary>Living nodes that keep an outdated pod of Cilium, because dead nodes stop the rollout.</summary>
+    /// <summary>Running nodes that keep an outdated Cilium pod, because dead nodes block the rollout.</summary>
     internal IReadOnlyList<string> StalledNodes { get; init; } = [];
 
     public ReleaseDrift ReleaseDrift { get; init; } = ReleaseDrift.None;
 
-    /// <summary>Of the Secrets of Cilium's release.</summary>
+    /// <summary>The certificates in the Secrets of Cilium's release.</summary>
     internal IReadOnlyList<CertificateLife> Certificates { get; init; } = [];
 
-    /// <summary>DaemonSets of kube-proxy and other network plugins. A run reads them only until Cilium is deployed.</summary>
+    /// <summary>The DaemonSets of kube-proxy and other CNIs. A run reads them only until Cilium is deployed.</summary>
     public IReadOnlyList<ManifestId> OtherNetworking { get; init; } = [];
 
-    /// <summary>Live objects by <see cref="ManifestId"/>; absent ones are missing.</summary>
+    /// <summary>The live objects by <see cref="ManifestId"/>. Objects that do not exist have no entry.</summary>
     public IReadOnlyDictionary<ManifestId, JsonObject> Objects { get; init; } = new Dictionary<ManifestId, JsonObject>();
 
     /// <summary>
-    /// Policies that Slipway applied and that still carry its label, whether the spec wants them or not; and namespaces of probes whose run
-    /// was killed.
+    /// The policies that Slipway applied and that still have its label, whether or not the spec wants them. Also includes probe namespaces
+    /// left by a killed run.
     /// </summary>
     public IReadOnlyDictionary<ManifestId, JsonObject> OwnedPolicies { get; init; } = new Dictionary<ManifestId, JsonObject>();
 
-    /// <summary>Cilium policies that are neither Slipway's nor in the spec; they count as much as its own.</summary>
+    /// <summary>Cilium policies that are neither Slipway's nor in the spec. They affect traffic just like Slipway's own.</summary>
     public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
 
-    /// <summary>Nodes whose Cilium agent only counts packets although the release enforces policies, as after 'policy audit'.</summary>
+    /// <summary>Nodes whose Cilium agent is in audit mode although the release enforces policies, as after 'policy audit'.</summary>
     internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
 
     /// <summary>Control planes that the spec lacks and that do not respond, but that Talos' discovery still lists.</summary>
     internal IReadOnlyList<string> GoneControlPlanes { get; init; } = [];
 
-    /// <summary>Of all namespaces.</summary>
+    /// <summary>The StatefulSets of all namespaces.</summary>
     internal IReadOnlyList<Manifest> StatefulSets { get; init; } = [];
 
-    /// <summary>False while <see cref="StatefulSets"/> is empty because nobody has asked.</summary>
+    /// <summary>False if <see cref="StatefulSets"/> is empty only because it has not been queried.</summary>
     internal bool AreStatefulSetsRead { get; init; }
 
-    /// <summary>One for each validator of the spec; null until they are read.</summary>
+    /// <summary>The observed pair of each validator in the spec; null until they are read.</summary>
     internal IReadOnlyList<PairObservation>? Pairs { get; init; }
 
-    /// <summary>The Secrets hold these public keys, by the names of their validators. They are read only for --identity.</summary>
+    /// <summary>The public keys in the identity Secrets, by validator name. They are read only for --identity.</summary>
     internal IReadOnlyDictionary<string, string> StoredIdentities { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Why running validators that the spec would restart could not start again, by their nodes.</summary>
+    /// <summary>For each node whose running validator the spec would restart, why the validator could not start again.</summary>
     internal IReadOnlyList<(string Node, Advice Obstacle)> StartObstacles { get; init; } = [];
 
     /// <summary>Where deployed validators listen, now and after their next start.</summary>
     internal IReadOnlyList<ValidatorPorts> ValidatorPorts { get; init; } = [];
 
-    /// <summary>Queries that got no answer.</summary>
+    /// <summary>The queries that got no response.</summary>
     public ClusterGaps Gaps { get; init; } = new();
 
     internal IReadOnlyList<string> LostNodes => [.. (Nodes ?? []).Where(node => node.IsLost).Select(node => node.Name)];
 
     /// <summary>
-    /// Finds the Kubernetes Node for a node of the spec; null when it knows none, or was not asked. The address goes first, since a machine
-    /// may have registered by another name than the spec's; a node with several networks is found by its name.
+    /// Finds the Kubernetes Node for a node of the spec; null if there is none or the Nodes were not queried. It matches by address first,
+    /// because a machine may have registered under another name. A node with several networks is found by its name.
     /// </summary>
     public KubernetesNode? NodeFor(NodeSpec node)
     {
         var there = (Nodes ?? []).Where(seen => seen.InternalAddresses.Contains(node.Address)).ToList();
-        // A machine that was installed anew by another name has left its old Node behind.
+        // Prefer the matching name, because a machine that was reinstalled under another name leaves its old Node behind.
         return there.Find(seen => seen.Name == node.Name)
             ?? there.FirstOrDefault()
             ?? Nodes?.FirstOrDefault(seen => seen.Name == node.Name);
     }
 }
 
-/// <summary>Why parts of a cluster could not be looked at; null for those that could, and for those that are not there yet.</summary>
+/// <summary>Why parts of a cluster could not be observed. A reason is null if the part was observed or does not exist yet.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterGaps
 {
@@ -135,7 +138,7 @@ public sealed record ClusterGaps
 
     public string? Kubernetes { get; init; }
 
-    /// <summary>Objects of phases that could not be read, although the API was ready.</summary>
+    /// <summary>The objects that a phase could not read, although the API was ready.</summary>
     [JsonIgnore]
     public IReadOnlyList<UnknownPart> Objects { get; init; } = [];
 
@@ -172,7 +175,7 @@ public sealed record KubernetesNode(
 
     public IReadOnlyList<NodeTaint> Taints { get; init; } = [];
 
-    /// <summary>Keys of the taints that came from the machine config, and go with it.</summary>
+    /// <summary>The keys of the taints that came from the machine config, and that are removed when the config drops them.</summary>
     public IReadOnlyList<string> TaintKeysOfTalos { get; init; } = [];
 
     /// <summary>The SMBIOS UUID that its kubelet has reported; null when it has not.</summary>
@@ -184,19 +187,23 @@ public sealed record KubernetesNode(
     /// <summary>True for a node that runs another operating system than Talos. A spec cannot list such a node.</summary>
     internal bool RunsOtherSystem => OsImage.Length > 0 && !OsImage.Contains("Talos", StringComparison.Ordinal);
 
-    /// <summary>The boot in which its kubelet runs; null if it has not reported one.</summary>
+    /// <summary>The boot ID that the kubelet reports; null if it has reported none.</summary>
     internal string? BootId { get; init; }
 
-    /// <summary>Takes no new pods; also under somebody else's hand.</summary>
+    /// <summary>True if the node is cordoned, regardless of who cordoned it.</summary>
     public bool IsCordoned { get; init; }
 
-    /// <summary>Carries our mark (see <see cref="Draining.CordonMark"/>), whether it is still cordoned or not.</summary>
+    /// <summary>
+    /// True if the node has Slipway's annotation (see <see cref="Draining.CordonMark"/>), even if it is no longer cordoned.
+    /// </summary>
     public bool IsCordonedByUs { get; init; }
 
-    /// <summary>Talos cordons a node at shutdown, upgrade and reset, and lifts that cordon at the next boot.</summary>
+    /// <summary>
+    /// True if Talos cordoned the node. Talos does so at shutdown, upgrade and reset, and uncordons the node at the next boot.
+    /// </summary>
     public bool IsCordonedByTalos { get; init; }
 
-    /// <summary>All memory of the machine, by the Node's capacity; null until its kubelet has reported it.</summary>
+    /// <summary>The machine's total memory from the Node's capacity; null until its kubelet has reported it.</summary>
     internal long? MemoryMib { get; init; }
 
     internal UpgradeMark? Upgrade { get; init; }
@@ -207,21 +214,23 @@ public sealed record KubernetesNode(
     /// <summary>The ID of the boot in which the node ran the networking that Cilium has replaced; null if it never did.</summary>
     internal string? OldNetworkBoot { get; init; }
 
-    /// <summary>True if its kubelet still runs in that boot.</summary>
+    /// <summary>True if the node has not rebooted since Cilium replaced its previous networking.</summary>
     internal bool HasOldNetwork => OldNetworkBoot is not null && OldNetworkBoot == BootId;
 
     internal bool IsControlPlane => Labels.ContainsKey("node-role.kubernetes.io/control-plane");
 
-    /// <summary>By the node controller's message for a node without a heartbeat (Kubernetes: pkg/controller/nodelifecycle).</summary>
+    /// <summary>
+    /// True if the kubelet sends no heartbeat, according to the node controller's message (Kubernetes: pkg/controller/nodelifecycle).
+    /// </summary>
     internal bool IsKubeletSilent => NotReadyReason?.Contains("stopped posting node status", StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// Kubernetes cannot count on the node to start or to end a pod. One that only lacks the network plugin is NotReady too, and works
+    /// True if Kubernetes cannot rely on the node to start or stop pods. A node that only lacks a CNI is NotReady too, but is not lost
     /// (Kubernetes: pkg/kubelet/kubelet.go, updateRuntimeUp).
     /// </summary>
     internal bool IsLost => !Ready && NotReadyReason?.StartsWith("container runtime network not ready", StringComparison.Ordinal) != true;
 
-    /// <summary>Somebody wants the node to stay cordoned.</summary>
+    /// <summary>True if the node was cordoned by neither Slipway nor Talos, and so must stay cordoned.</summary>
     internal bool HasForeignCordon => IsCordoned && !IsCordonedByUs && !IsCordonedByTalos;
 }
 
@@ -238,10 +247,10 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
     /// <summary>After a failed or interrupted upgrade: the last revision that was deployed. Otherwise null.</summary>
     public ReleaseObservation? LastDeployed { get; init; }
 
-    /// <summary>When helm began this revision, by the clock of its machine; null when the record does not say.</summary>
+    /// <summary>When Helm started this revision, by the clock of the machine that ran Helm; null if it was not recorded.</summary>
     internal DateTimeOffset? Began { get; init; }
 
-    /// <summary>True when Slipway's helm made this very revision.</summary>
+    /// <summary>True if Slipway created this revision.</summary>
     internal bool IsOfSlipway { get; init; }
 
     /// <summary>Set when another tool manages Cilium. Version and values are then those of the live objects.</summary>
@@ -250,16 +259,16 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
     /// <summary>True when its <see cref="Owner"/> has deleted the DaemonSet of the agents.</summary>
     internal bool LacksAgents { get; init; }
 
-    /// <summary>The version of its chart; null when that is no version.</summary>
+    /// <summary>The chart's version; null if the chart name has no valid version.</summary>
     internal ReleaseVersion? Version => ReleaseVersion.TryParse(Chart.Split('-', 2)[^1], out var version) ? version : null;
 }
 
-/// <summary>Something that could not be looked at, so that a plan says nothing about it.</summary>
+/// <summary>A part of the cluster that could not be observed, so that the plan says nothing about it.</summary>
 /// <param name="Target">A node's name, <c>etcd</c>, <c>the Kubernetes API</c> …</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnknownPart(string Target, string Reason)
 {
-    /// <summary>The node that did not answer; null when the part is no node.</summary>
+    /// <summary>The node that did not respond; null if the part is not a node.</summary>
     [JsonIgnore]
     public string? Node => IsNode ? Target : null;
 
@@ -271,7 +280,7 @@ public sealed record UnknownPart(string Target, string Reason)
 
     private bool IsNode { get; init; } = true;
 
-    /// <summary>For a part that is no node, whatever its name.</summary>
+    /// <summary>Creates a part that is not a node, even if a node has the same name.</summary>
     internal static UnknownPart OfCluster(string target, string reason) => new(target, reason) { IsNode = false };
 
     public override string ToString() => Reason.StartsWith(Target, StringComparison.Ordinal) ? Reason : $"{Target}: {Reason}";

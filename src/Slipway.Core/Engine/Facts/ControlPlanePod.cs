@@ -1,12 +1,12 @@
 namespace Slipway.Core.ControlPlane;
 
-/// <summary>API server, controller manager or scheduler of one node: as Talos defines it, and as kubelet reports it.</summary>
+/// <summary>The API server, controller manager or scheduler of one node, as Talos defines it and as the kubelet reports it.</summary>
 /// <param name="Name"><c>kube-apiserver</c>, <c>kube-controller-manager</c> or <c>kube-scheduler</c>.</param>
-/// <param name="Revision">Changes with every change of the definition, and begins anew with every boot.</param>
+/// <param name="Revision">The definition's revision. It changes with every change of the definition, and restarts at every boot.</param>
 /// <param name="Defined">When the definition last changed, by the node's clock.</param>
 /// <param name="Started">When the container that runs now was started, by the same clock; null while none runs.</param>
-/// <param name="Ready">Kubernetes' condition of that name.</param>
-/// <param name="Waiting">Why no container runs, in kubelet's words.</param>
+/// <param name="Ready">The pod's Ready condition.</param>
+/// <param name="Waiting">The kubelet's reason why no container is running.</param>
 public sealed record ControlPlanePod(
     string Name,
     string Revision,

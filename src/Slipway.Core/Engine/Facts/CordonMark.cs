@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Draining;
 
 /// <summary>
-/// The annotation by which a Node says that Slipway cordoned it. It is written and taken away in one patch with the cordon itself,
-/// so a node that was cordoned by somebody else never carries it, and is never uncordoned.
+/// The annotation that marks a Node as cordoned by Slipway. It is set and removed in the same API patch as the cordon, so a node that
+/// someone else cordoned never has it, and Slipway never uncordons that node.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CordonMark

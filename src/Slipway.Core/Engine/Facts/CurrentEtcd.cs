@@ -1,12 +1,12 @@
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Decides which etcd cluster is the current one, and which control planes are outside it. Talos reports no cluster ID, so this compares
-/// member lists: a cluster that still lists a machine which has moved on to another cluster is the older one.
+/// Decides which etcd cluster is current, and which control planes are outside it. Talos reports no cluster ID, so this compares member
+/// lists: if a cluster still lists a machine that has joined another cluster, it is the older cluster.
 /// </summary>
 internal static class CurrentEtcd
 {
-    /// <param name="answers">One for each of the control planes, in their order.</param>
+    /// <param name="answers">The etcd status of each control plane, in the same order.</param>
     public static EtcdHealth Decide(IReadOnlyList<NodeSpec> controlPlanes, IReadOnlyList<EtcdNode> answers)
     {
         var witnesses = answers.Where(answer => answer.Members is { Count: > 0 }).ToList();
@@ -33,7 +33,7 @@ internal static class CurrentEtcd
         var nodes = answers.Select(answer => answer with { IsStale = IsOutside(answer, current) || WasRemoved(answer) });
         return new([.. nodes], current.Members) { IsSplit = isSplit };
 
-        // A removed member exits at every start, and a single old one waits for its peers. A failed etcd without data has never joined.
+        // A removed member exits at every start, and a lone old member waits for its peers. A failed etcd without data has never joined.
         bool WasRemoved(EtcdNode node) =>
             (node.HasLeft || node.IsUnresponsive || node is { HasStopped: true, HasData: true }) && !ListsMachine(current, node);
 
@@ -46,7 +46,7 @@ internal static class CurrentEtcd
 
     private static bool IsOutside(EtcdNode node, EtcdNode witness)
     {
-        // The answers are not simultaneous, so a list may lack a member that is joining or leaving.
+        // The responses are not simultaneous, so a member list may lack a member that is joining or leaving.
         if (node.Status is null or { IsLearner: true, LeaderId: null } || HaveSameLeader(node, witness))
         {
             return false;
@@ -55,7 +55,10 @@ internal static class CurrentEtcd
         return !ListsId(witness, node) || (node.Members is { Count: > 0 } && !ListsId(node, witness));
     }
 
-    /// <summary>After a second restore at one address, the restored member can follow an old leader that it does not list.</summary>
+    /// <summary>
+    /// True if both follow the same leader and neither omits it from its member list. After a second restore at one address, the restored
+    /// member can follow an old leader that it does not list.
+    /// </summary>
     private static bool HaveSameLeader(EtcdNode node, EtcdNode witness) =>
         node.Status!.LeaderId == witness.Status!.LeaderId && !OmitsLeader(node) && !OmitsLeader(witness);
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>What the daemon and the commands of operators tell each other. It outlives the daemon's process and its machine.</summary>
+/// <summary>The state that the daemon shares with operators' commands. It outlives the daemon's process and its machine.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonRecord
 {
@@ -13,17 +13,19 @@ public sealed record DaemonRecord
     /// <summary>Set by 'slipway pause'.</summary>
     public DaemonHold? Pause { get; init; }
 
-    /// <summary>Work of operators that a repair could undo. A run of 'up' for the whole cluster ends them all.</summary>
+    /// <summary>Operator changes that a repair could undo. A run of 'up' for the whole cluster clears them all.</summary>
     public IReadOnlyList<DaemonHold> Holds
     {
         get => field ?? [];
         init;
     }
 
-    /// <summary>The spec that an operator applied last; null once the daemon has it too.</summary>
+    /// <summary>The spec that an operator applied last; null once the daemon has the same spec.</summary>
     public AppliedSpec? Applied { get; init; }
 
-    /// <summary>Like <see cref="Applied"/>, but kept afterwards, because a standby daemon may still have an older spec.</summary>
+    /// <summary>
+    /// Like <see cref="Applied"/>, but kept after the daemon has the spec, because a standby daemon may still have an older spec.
+    /// </summary>
     public AppliedSpec? LastApplied { get; init; }
 
     /// <summary>Checksum of the daemon's spec.</summary>
@@ -43,7 +45,7 @@ public sealed record DaemonRecord
     [JsonInclude]
     internal IReadOnlyDictionary<string, string>? Parts { get; init; }
 
-    /// <summary>Checksum of the whole spec that has rested last.</summary>
+    /// <summary>The checksum of the last spec whose debounce period has ended.</summary>
     [JsonInclude]
     internal string? Rested { get; init; }
 
@@ -53,7 +55,7 @@ public sealed record DaemonRecord
         init;
     }
 
-    /// <summary>Recent repairs for this <see cref="Spec"/>, to notice an edit that keeps coming back.</summary>
+    /// <summary>Recent repairs for this <see cref="Spec"/>, used to detect a manual edit that keeps recurring.</summary>
     public IReadOnlyList<DoneRepair> Repairs
     {
         get => field ?? [];
@@ -67,24 +69,27 @@ public sealed record DaemonRecord
         init;
     }
 
-    /// <summary>Given with 'slipway approve'; one for a node at most.</summary>
+    /// <summary>The approvals from 'slipway approve', at most one per node.</summary>
     public IReadOnlyList<ReinstallApproval> Approvals
     {
         get => field ?? [];
         init;
     }
 
-    /// <summary>For wiped nodes without marks in the spec: the UUID that their Node had, which an install deletes.</summary>
+    /// <summary>
+    /// The system UUID of each wiped node that has no identity in the spec. It is saved because an install deletes the Node that reported
+    /// it.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Uuids
     {
         get => field ?? new Dictionary<string, string>();
         init;
     }
 
-    /// <returns>The checksum of this part in the last applied spec; null when it was never seen in force.</returns>
+    /// <returns>The checksum of this part in the last applied spec; null if the part was never confirmed as applied.</returns>
     internal string? FindApplied(string part) => part == PoliciesPart ? Policies : Parts?.GetValueOrDefault(part);
 
-    /// <param name="parts">Replace all that were known.</param>
+    /// <param name="parts">The checksums of the applied parts, which replace all recorded parts.</param>
     internal DaemonRecord WithApplied(IReadOnlyDictionary<string, string> parts) =>
         this with
         {
@@ -92,8 +97,11 @@ public sealed record DaemonRecord
             Parts = parts.Where(part => part.Key != PoliciesPart).OrderBy(part => part.Key, StringComparer.Ordinal).ToDictionary(),
         };
 
-    /// <summary>A run begins to apply these parts. Until a new one is seen in force, neither it nor the former counts as applied.</summary>
-    /// <param name="only">The parts that the run reaches; null for all.</param>
+    /// <summary>
+    /// Records that a run starts to apply these parts. Until a changed part is confirmed, neither its new nor its previous version counts
+    /// as applied.
+    /// </summary>
+    /// <param name="only">Selects the parts within the run's scope; null for all.</param>
     internal DaemonRecord BeginToApply(IReadOnlyDictionary<string, string> parts, Func<string, bool>? only = null) =>
         WithApplied(
             (
@@ -111,38 +119,38 @@ public sealed record DaemonRecord
             Approvals = [.. Approvals.Where(other => other.Node != approval.Node), approval],
         };
 
-    /// <summary>Ends the pause, and forgets failures and repeats.</summary>
-    /// <param name="endsHolds">True also lets the daemon undo the work of operators.</param>
+    /// <summary>Ends the pause, and clears the failures and the repair history.</summary>
+    /// <param name="endsHolds">True to also clear the holds, which lets the daemon undo operators' changes.</param>
     public DaemonRecord Resume(bool endsHolds)
     {
         var resumed = this with { Pause = null, Failures = [], Repairs = [] };
         return endsHolds ? resumed with { Holds = [], Applied = null, LastApplied = null, FormerSpecs = [] } : resumed;
     }
 
-    /// <summary>Replaces an older hold of the same reason.</summary>
+    /// <summary>Adds a hold, replacing an older hold with the same reason.</summary>
     internal DaemonRecord With(DaemonHold hold) => this with { Holds = [.. Without(hold.Reason).Holds, hold] };
 
     internal DaemonRecord Without(string reason) => this with { Holds = [.. Holds.Where(hold => hold.Reason != reason)] };
 }
 
 /// <summary>A reason for the daemon to change nothing.</summary>
-/// <param name="By">user@machine</param>
+/// <param name="By">Who set the hold, as user@machine.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonHold(string Reason, string By, DateTimeOffset Since)
 {
     public override string ToString() => FormattableString.Invariant($"{Reason} ({By}, {Since.UtcDateTime:yyyy-MM-dd HH:mm}Z)");
 }
 
-/// <param name="Checksum">Of all that the spec renders.</param>
+/// <param name="Checksum">The checksum of everything that the spec renders.</param>
 /// <param name="Folder">Machine and state folder of the run.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppliedSpec(string Checksum, string Folder, DaemonHold Hold);
 
-/// <param name="Id">Phase and target.</param>
+/// <param name="Id">The repair's phase and target.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DoneRepair(string Id, DateTimeOffset Time)
 {
-    /// <summary>Checksums of the names of the first settings that it changed.</summary>
+    /// <summary>Checksums of the names of the first few settings that the repair changed.</summary>
     public IReadOnlyList<string> Settings
     {
         get => field ?? [];
@@ -160,21 +168,21 @@ public sealed record RepairFailure
 
     public required string Summary { get; init; }
 
-    /// <summary>Failures in a row; 0 for an action that succeeds, but is undone again and again.</summary>
+    /// <summary>The number of consecutive failures; 0 for an action that succeeds but is repeatedly undone.</summary>
     public int Count { get; init; }
 
     public DateTimeOffset Last { get; init; }
 
     public required string Message { get; init; }
 
-    /// <summary>Null when the daemon has stopped trying, until 'slipway resume'.</summary>
+    /// <summary>The time of the next attempt; null if the daemon has given up until 'slipway resume'.</summary>
     public DateTimeOffset? NextTry { get; init; }
 
     public bool IsStopped => NextTry is null;
 
-    /// <summary>False when the run ended before the action, such as in its preflight.</summary>
+    /// <summary>False if the run ended before the action started, for example in its preflight.</summary>
     public bool HasBegun { get; init; }
 
-    /// <summary>True when the action can leave its target broken and yet as the spec wants it.</summary>
+    /// <summary>True if the action can leave its target broken even though the target then matches the spec.</summary>
     public bool IsRisky { get; init; }
 }

@@ -3,16 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>What keeps the daemon from repairing, as far as the cluster knows.</summary>
-/// <param name="Holds">Work of operators that it waits for.</param>
-/// <param name="Stopped">Actions that it has given up.</param>
+/// <summary>What currently blocks the daemon's repairs, according to the record in the cluster.</summary>
+/// <param name="Holds">Operator changes that the daemon waits for.</param>
+/// <param name="Stopped">Actions that the daemon has given up on.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> Holds, IReadOnlyList<RepairFailure> Stopped)
 {
-    /// <summary>Why the record could not be read; null when it was.</summary>
+    /// <summary>Why the record could not be read; null if it was read.</summary>
     public string? Unknown { get; init; }
 
-    /// <summary>The commands that approve the installs which wait.</summary>
+    /// <summary>The commands that approve the pending installs.</summary>
     public IReadOnlyList<string> Approvals { get; init; } = [];
 
     /// <summary>The installs of <see cref="Approvals"/>.</summary>

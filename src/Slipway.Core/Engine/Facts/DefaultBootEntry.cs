@@ -1,8 +1,8 @@
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// Finds nodes that would boot another system than they run. A choice in the boot menu lasts for one boot, so an image that does not boot
-/// stays the default. The installer would then keep that image and overwrite the working system.
+/// Finds nodes whose next boot would start a different system than the running one. A choice in the boot menu lasts for one boot, so an
+/// image that does not boot stays the default. The installer would then keep that image and overwrite the working system.
 /// </summary>
 internal static class DefaultBootEntry
 {

@@ -3,8 +3,8 @@ using Slipway.Core.Configs;
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// Finds the RAID arrays and LVM volumes that use a machine's disks. Talos starts those of a former system by itself: arrays from 1.14 on
-/// (hack/udevd/90-md-raid-assembly.rules), and LVM once Talos is installed (controllers/storage/lvm_activation.go).
+/// Finds the RAID arrays and LVM volumes that use a machine's disks. Talos automatically activates those of a previous system: arrays from
+/// 1.14 on (hack/udevd/90-md-raid-assembly.rules), and LVM once Talos is installed (controllers/storage/lvm_activation.go).
 /// </summary>
 internal static class DiskArrays
 {
@@ -28,7 +28,7 @@ internal static class DiskArrays
             ? seen.Disks.Where(disk => disk != install && !disk.IsArray && (disk.Size, disk.Content) == (install.Size, install.Content))
             : [];
 
-    /// <summary>Lists the arrays on these disks, and the arrays on those, in the order in which they can be removed.</summary>
+    /// <summary>Lists the arrays on these disks, including nested arrays, in the order in which they can be removed.</summary>
     public static List<DiskObservation> FindOn(IEnumerable<DiskObservation> disks, IReadOnlyList<DiskObservation> all)
     {
         var visited = new HashSet<string>(StringComparer.Ordinal);

@@ -9,14 +9,14 @@ internal enum SilenceKind
     /// <summary>No machine has the address.</summary>
     Vacant,
 
-    /// <summary>Nothing came back: the address is free, or something drops the packets.</summary>
+    /// <summary>No response: the address is unused, or the packets are dropped.</summary>
     NoReply,
 
-    /// <summary>A machine has the address, and refuses or cuts the connection, as a load balancer without backends does.</summary>
+    /// <summary>A machine has the address, but refuses or resets the connection, as a load balancer without backends does.</summary>
     Refused,
 }
 
-/// <summary>How the cluster's endpoint failed to answer. The control planes may answer at their own addresses all the same.</summary>
+/// <summary>How the cluster's endpoint failed to respond. The control planes may still respond at their own addresses.</summary>
 internal sealed record EndpointSilence(SilenceKind Kind, string Reason)
 {
     /// <param name="error">The failure of a connection or a request, with the socket's error among its causes.</param>
@@ -25,7 +25,7 @@ internal sealed record EndpointSilence(SilenceKind Kind, string Reason)
             error.GetBaseException() switch
             {
                 SocketException { SocketErrorCode: SocketError.HostUnreachable } => SilenceKind.Vacant,
-                // The kernel answers for every loopback address, so there a refusal is no sign of a machine.
+                // The kernel responds on every loopback address, so a refusal there does not show that a machine has the address.
                 SocketException { SocketErrorCode: SocketError.ConnectionRefused } => IsLoopback(endpoint)
                     ? SilenceKind.Vacant
                     : SilenceKind.Refused,

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Etcd;
 
-/// <summary>Describes what old members do to etcd, in the same words for every view.</summary>
+/// <summary>The advice for stale etcd members and split clusters, shared by all views.</summary>
 internal static class EtcdAdvice
 {
     public static Advice ForStaleMember(string node) =>

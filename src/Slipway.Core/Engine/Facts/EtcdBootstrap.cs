@@ -3,19 +3,20 @@ using System.ComponentModel;
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Whether etcd is yet to be bootstrapped, and where. It happens once in a cluster's life: a second time would begin an empty cluster
-/// beside the data of the first.
+/// Decides whether etcd still needs a bootstrap, and on which node. A cluster is bootstrapped only once: a second bootstrap would start an
+/// empty cluster next to the existing data.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdBootstrap
 {
     /// <summary>
-    /// Whether the cluster's etcd was ever started. Null while nobody can know: control planes that may be members do not answer, or
-    /// machines that somebody configured list no member and no run of this folder found them blank.
+    /// Returns whether the cluster's etcd was ever started. Null if that is unknown: either control planes that may be members are
+    /// unreachable, or configured machines list no member and no run from this state folder saw them blank.
     /// </summary>
     public static bool? HasHappened(ClusterSpec spec, ObservedState observed)
     {
-        // Each is proof, and none is needed: Talos withdraws a member id while that etcd is slow or has no quorum (etcd/member.go).
+        // Any one of these is proof, but each may be absent: Talos withdraws a member ID while etcd is slow or has no quorum
+        // (etcd/member.go).
         if (
             observed.Cluster.ApiReady
             || observed.Cluster.HasEtcdMembers
@@ -31,7 +32,9 @@ public static class EtcdBootstrap
         return allAnswer && neverRan ? false : null;
     }
 
-    /// <summary>True when a run of this folder has begun a new cluster, and nothing shows that its etcd has started.</summary>
+    /// <summary>
+    /// True if a run from this state folder has started to create a cluster, and nothing shows that its etcd has started.
+    /// </summary>
     internal static bool IsYetToCome(ClusterSpec spec, ObservedState observed) =>
         observed.Local.IsDayZero && HasHappened(spec, observed) != true;
 
@@ -61,8 +64,8 @@ public static class EtcdBootstrap
         && IsYetToCome(spec, observed);
 
     /// <summary>
-    /// The same control plane for everybody who asks, however their specs order and name the nodes: the machine with the lowest UUID, and
-    /// among machines that tell none or the same, the lowest address.
+    /// Chooses the control plane to bootstrap: the machine with the lowest UUID, or the lowest address if UUIDs are missing or equal. Every
+    /// caller gets the same machine, regardless of how its spec orders and names the nodes.
     /// </summary>
     public static NodeSpec Choose(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> nodes) =>
         Choose(spec.ControlPlanes, nodes);

@@ -2,25 +2,25 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Etcd;
 
-/// <summary>etcd as its members see it.</summary>
-/// <param name="Nodes">One for each control plane of the spec.</param>
-/// <param name="Members">Null when no member could list them, which requires a quorum.</param>
+/// <summary>The health of etcd as its members report it.</summary>
+/// <param name="Nodes">The etcd status of each control plane in the spec.</param>
+/// <param name="Members">The members; null if no member could list them, which requires a quorum.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<EtcdMember>? Members)
 {
     public int Voters => Members?.Count(member => !member.IsLearner) ?? 0;
 
-    /// <summary>Voting members that answer.</summary>
+    /// <summary>The number of voting members that respond.</summary>
     public int Up => Nodes.Count(node => node.IsUp);
 
-    /// <summary>Members that may fail before etcd stops taking writes; negative when it has stopped.</summary>
+    /// <summary>How many more members can fail before etcd stops accepting writes; negative if it has stopped.</summary>
     public int MayFail => Up - ((Voters / 2) + 1);
 
     public bool HasQuorum => Members is not null && MayFail >= 0;
 
     /// <summary>
-    /// True only on evidence: a control plane says that its etcd has stopped or has no leader, none sees a leader, and none is late or
-    /// starting. With neither this nor <see cref="HasQuorum"/> the quorum is unknown.
+    /// True only with positive evidence: a control plane reports that its etcd has stopped or has no leader, no member sees a leader, and
+    /// none timed out or is starting. If both this and <see cref="HasQuorum"/> are false, the quorum is unknown.
     /// </summary>
     public bool HasLostQuorum =>
         Nodes.All(node => !node.IsLate && !node.IsStarting && node.Status?.LeaderId is null)
@@ -29,7 +29,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     /// <summary>True when the etcd of a control plane is starting, or waits for a cluster to join.</summary>
     public bool IsStarting => Nodes.Any(node => node.IsStarting);
 
-    /// <summary>True when a control plane gave no answer in time.</summary>
+    /// <summary>True if a control plane timed out.</summary>
     public bool IsLate => Nodes.Any(node => node.IsLate);
 
     /// <summary>True if the control planes run two clusters. <see cref="Members"/> is null if neither is known to be current.</summary>
@@ -41,7 +41,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
     internal IReadOnlyList<string> StaleMembers => [.. Nodes.Where(node => node.IsStale).Select(node => node.Node)];
 
-    /// <summary>Returns what makes the data of etcd doubtful: two clusters, or a restore that old members have undone.</summary>
+    /// <summary>Returns a conflict that puts etcd's data in doubt: two clusters, or a restore that old members have undone.</summary>
     internal Advice? FindConflict(RestoreRecord? restore)
     {
         if (IsSplit)
@@ -58,7 +58,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     private IEnumerable<string> UnreachableNodes =>
         Nodes.Where(node => node is { Status: null, Cause: FailureReason.Unreachable }).Select(node => node.Node);
 
-    /// <summary>Problems that need an operator's attention, a sentence each.</summary>
+    /// <summary>Lists the problems that need an operator's attention, one sentence each.</summary>
     public IEnumerable<string> Problems() => Problems(restore: null);
 
     /// <inheritdoc cref="Problems()"/>
@@ -153,12 +153,12 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     }
 }
 
-/// <param name="Status">Null when the node's etcd does not answer.</param>
+/// <param name="Status">The node's etcd status; null if its etcd does not respond.</param>
 /// <param name="Problem">Why the query failed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
 {
-    /// <summary>Kind of the <see cref="Problem"/>; TimedOut for every answer that did not come in time.</summary>
+    /// <summary>The kind of the <see cref="Problem"/>; TimedOut for any response that did not arrive in time.</summary>
     internal FailureReason? Cause { get; init; }
 
     /// <summary>The members as this node's own etcd lists them; null without a leader, and on a learner.</summary>
@@ -170,14 +170,14 @@ public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
     /// <summary>The node was a member, but the current cluster does not list it: it was removed, or left out of a restore.</summary>
     internal bool IsStale { get; init; }
 
-    /// <summary>It votes in the current cluster, and sees a leader.</summary>
+    /// <summary>True if the node is a voting member of the current cluster and sees a leader.</summary>
     internal bool IsUp => !IsStale && Status is { IsLearner: false, LeaderId: not null };
 
     internal bool IsLate => Cause == FailureReason.TimedOut;
 
     /// <summary>
-    /// The node responds and has data, but its etcd times out. Either etcd is slow, or it has had no quorum since it started: until then
-    /// it serves no client (etcd: server/embed/serve.go, ReadyNotify).
+    /// True if the node responds and has data, but its etcd times out. Either etcd is slow, or it has had no quorum since it started, in
+    /// which case it serves no clients (etcd: server/embed/serve.go, ReadyNotify).
     /// </summary>
     internal bool IsUnresponsive => IsLate && Status is null && HasData == true;
 

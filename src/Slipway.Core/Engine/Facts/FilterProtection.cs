@@ -4,10 +4,10 @@ using Slipway.Core.Installers;
 namespace Slipway.Core.Filter;
 
 /// <summary>
-/// What the XDP filter on one node does against a flood. Every view shows this answer. The state follows only from what the node
-/// reports, and the spec only selects the next step.
+/// Whether the XDP filter on one node protects against floods. All views show this result. The state depends only on what the node reports;
+/// the spec only selects the next step.
 /// </summary>
-/// <param name="Cause">Why the filter does not do more; null if it protects with priority for stake.</param>
+/// <param name="Cause">Why the protection is limited; null if the filter protects with priority for stake.</param>
 internal sealed record FilterProtection(FilterState State, string? Cause)
 {
     private static readonly ReleaseVersion s_limitsWithoutStake = new(0, 7, 0);
@@ -17,7 +17,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
 
     public static FilterProtection Stopped { get; } = new(FilterState.Off, "its agent is stopped") { IsAgentStopped = true };
 
-    /// <summary>The next step for a filter that drops no flood; null until <see cref="WithStep"/>.</summary>
+    /// <summary>The next step for a filter that does not drop floods; null until <see cref="WithStep"/> is called.</summary>
     [JsonIgnore]
     public NextStep? Step { get; private init; }
 
@@ -26,7 +26,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     [JsonIgnore]
     public bool DropsFloods => State is FilterState.Protecting or FilterState.ProtectingWithPriority;
 
-    /// <summary>True if the agent is too old to drop a flood without a stake table, and has no usable one.</summary>
+    /// <summary>True if the agent is too old to drop floods without a stake table, and has no usable table.</summary>
     [JsonIgnore]
     public bool NeedsUpgrade { get; private init; }
 
@@ -53,7 +53,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             ? Decide(seen.HasFilterExtension, seen.IsFilterStopped, seen.FilterAgent)
             : Unknown("the node was not seen running");
 
-    /// <summary>Returns the answer for each validator node among these, with its next step, by the node's name.</summary>
+    /// <summary>Returns the protection and next step of each validator node among these nodes, by node name.</summary>
     public static Dictionary<string, FilterProtection> DecideAll(
         ClusterSpec spec,
         IEnumerable<NodeSpec> nodes,
@@ -63,7 +63,9 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             .Where(ValidatorNodes.Contains)
             .ToDictionary(node => node.Name, node => Decide(seen.GetValueOrDefault(node.Name)).WithStep(spec, node));
 
-    /// <summary>Decides for a running node. A stopped agent comes before its last status, which looks current for a while.</summary>
+    /// <summary>
+    /// Decides the protection of a running node. A stopped agent overrides its last status, which still looks current for a while.
+    /// </summary>
     /// <param name="agent">Null if the node has no readable status.</param>
     public static FilterProtection Decide(bool hasExtension, bool isStopped, FilterAgentObservation? agent) =>
         !hasExtension ? Missing
@@ -101,7 +103,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         return protection with { NeedsUpgrade = isHindered, IsAgentOld = !agent.LimitsWithoutStake };
     }
 
-    /// <summary>Suggests how to bring the extension of this Slipway onto a node.</summary>
+    /// <summary>Suggests how to upgrade a node to the filter extension that ships with this Slipway.</summary>
     public static NextStep SuggestUpgrade(ClusterSpec spec, NodeSpec node)
     {
         var image = NodeImage.Select(spec, node);
@@ -131,7 +133,10 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
         NodeImage.AcceptsArchive(spec.TalosOf(node)) ? InstallerTag.Command : InstallerTag.PushCommand;
 
-    /// <summary>'up' builds the installer only if the spec names none, and can send it to a node only from Talos 1.13 on.</summary>
+    /// <summary>
+    /// Suggests how to enable the filter. 'up' builds the installer only if the spec names none, and can send it to a node only from Talos
+    /// 1.13 on.
+    /// </summary>
     private static NextStep SuggestEnabling(ClusterSpec spec, NodeSpec node)
     {
         var isBuiltByUp = NodeImage.Select(spec, node) is { IsOwn: false, Archive: null } && NodeImage.AcceptsArchive(spec.TalosOf(node));
@@ -186,8 +191,8 @@ internal enum FilterState
 }
 
 /// <summary>The status of the filter's agent on a node.</summary>
-/// <param name="LoadedAt">When it last took a configuration, by the node's clock.</param>
-/// <param name="HasFile">False when it started without a file. It then sees none until it restarts.</param>
+/// <param name="LoadedAt">When the agent last loaded a configuration, by the node's clock.</param>
+/// <param name="HasFile">False if the agent started without a config file. It then ignores a new file until it restarts.</param>
 /// <param name="Mode">The mode in force.</param>
 internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasFile, FilterMode Mode)
 {
@@ -199,10 +204,10 @@ internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasF
     /// <summary>True if the filter is attached to at least one interface.</summary>
     public bool IsAttached { get; init; }
 
-    /// <summary>Why the attached filter limits nothing in any mode; null if nothing prevents that.</summary>
+    /// <summary>Why the attached filter applies no rate limits in any mode; null if there is no such fault.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>False for agents before 0.7.0.</summary>
+    /// <summary>True if the agent applies rate limits without a stake table; false for agents before 0.7.0.</summary>
     public bool LimitsWithoutStake { get; init; }
 
     public bool HasStakeSource { get; init; }

@@ -2,11 +2,11 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Configs;
 
-/// <summary>The disk that a spec means, among those that a node has.</summary>
+/// <summary>Finds the disk that a spec selects among a node's disks.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstallDisk
 {
-    /// <summary>Null when none, or more than one, matches.</summary>
+    /// <summary>Returns the matching disk; null if none or several match.</summary>
     public static DiskObservation? Find(DiskMark mark, IReadOnlyList<DiskObservation> disks)
     {
         var matches = disks.Where(disk => Matches(mark, disk)).Take(2).ToList();

@@ -5,20 +5,22 @@ using Slipway.Core.Secrets;
 namespace Slipway.Core.Access;
 
 /// <summary>
-/// An administrator's way to one Kubernetes API. Made from the secrets that Slipway holds: a kubeconfig that somebody else wrote
-/// may name programs to run and files to send.
+/// Admin credentials for one Kubernetes API. They are generated from Slipway's secrets, because a kubeconfig from another source may name
+/// programs to run and files to send.
 /// </summary>
 /// <param name="Cluster">The cluster's name.</param>
 /// <param name="Server">Such as <c>https://10.0.0.10:6443</c>.</param>
-/// <param name="Ca">The Kubernetes CA's certificate as PEM: by it the server is known.</param>
-/// <param name="Client">O=system:masters.</param>
+/// <param name="Ca">The Kubernetes CA certificate as PEM, which authenticates the server.</param>
+/// <param name="Client">The client certificate and key, with O=system:masters.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KubernetesAccess(string Cluster, string Server, string Ca, PemPair Client)
 {
-    /// <summary>The control planes' own API servers, for the time in which <see cref="Server"/> is silent. In no kubeconfig.</summary>
+    /// <summary>
+    /// The control planes' own API servers, used while <see cref="Server"/> is unreachable. They are not written to a kubeconfig.
+    /// </summary>
     internal IReadOnlyList<Uri> Fallbacks { get; init; } = [];
 
-    /// <summary>A service account's token, which takes the place of <see cref="Client"/>. In no kubeconfig.</summary>
+    /// <summary>A service account token that replaces <see cref="Client"/>. It is not written to a kubeconfig.</summary>
     internal Sensitive? Token { get; init; }
 
     public static KubernetesAccess To(ClusterSpec spec, string ca, PemPair client) =>
@@ -33,7 +35,7 @@ public sealed record KubernetesAccess(string Cluster, string Server, string Ca, 
             Fallbacks = [.. controlPlanes.Select(host => new UriBuilder(Uri.UriSchemeHttps, host, ClusterSpec.ApiServerPort).Uri)],
         };
 
-    /// <summary>With the names that Talos gives, so that a context which somebody chose before still exists.</summary>
+    /// <summary>Returns a kubeconfig with the same names that Talos uses, so that a previously selected context still exists.</summary>
     public Sensitive ToKubeconfig() =>
         new(
             $$"""
@@ -60,7 +62,7 @@ public sealed record KubernetesAccess(string Cluster, string Server, string Ca, 
             """
         );
 
-    /// <summary>Always with the port: Talos does not add one.</summary>
+    /// <summary>Formats the endpoint with an explicit port, because Talos does not add one.</summary>
     internal static string FormatEndpoint(Uri endpoint) =>
         string.Create(CultureInfo.InvariantCulture, $"{endpoint.Scheme}://{endpoint.Host}:{endpoint.Port}");
 }

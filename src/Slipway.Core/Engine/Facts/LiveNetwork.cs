@@ -7,12 +7,14 @@ namespace Slipway.Core.Observing;
 /// <summary>Builds the model of a node's network from what the node reports.</summary>
 internal static class LiveNetwork
 {
-    /// <param name="detail">Has the routes.</param>
+    /// <param name="detail">The node's details, which provide the routes.</param>
     /// <param name="settings">The settings of the config that the node runs.</param>
     public static NodeNetwork Read(NodeObservation seen, NodeDetail detail, NetworkSettings settings, string address) =>
         new([.. seen.Links.Select(link => Read(link, seen, detail))], settings with { HasDefaultDhcp = false }, address);
 
-    /// <summary>A wanted network, with its links' current names, and with their current addresses in place of unknown leases.</summary>
+    /// <summary>
+    /// Returns the desired network with the links' current names, and with their current addresses in place of unknown DHCP leases.
+    /// </summary>
     public static NodeNetwork WithLeases(NodeNetwork wanted, NodeObservation seen, string address)
     {
         var named = wanted.Links.Select(link => link with { Name = Resolve(link.Name), Lower = [.. link.Lower.Select(Resolve)] }).ToList();

@@ -5,51 +5,51 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Records that earlier runs left on this machine, and the marks of their upgrades on the Nodes.</summary>
+/// <summary>The records that earlier runs left on this machine, and their upgrade annotations on the Nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LocalObservation
 {
-    /// <summary>True when the secrets file is there. Without it nothing on any node can be ours.</summary>
+    /// <summary>True if the secrets file exists. Without it, no node can belong to this cluster.</summary>
     public bool HasSecrets { get; init; }
 
-    /// <summary>True when a talosconfig of this cluster is there, and need not be replaced.</summary>
+    /// <summary>True if a talosconfig for this cluster exists and does not need to be replaced.</summary>
     public bool HasTalosconfig { get; init; }
 
-    /// <summary>Why the talosconfig that is there has to be replaced; null when it need not, or when there is none.</summary>
+    /// <summary>Why the existing talosconfig must be replaced; null if it is fine or does not exist.</summary>
     public string? TalosconfigProblem { get; init; }
 
-    /// <summary>True when a kubeconfig is there that leads to this cluster, and will for some time.</summary>
+    /// <summary>True if a kubeconfig for this cluster exists and does not expire soon.</summary>
     public bool HasKubeconfig { get; init; }
 
-    /// <summary>Why the kubeconfig that is there has to be replaced; null when it need not, or when there is none.</summary>
+    /// <summary>Why the existing kubeconfig must be replaced; null if it is fine or does not exist.</summary>
     public string? KubeconfigProblem { get; init; }
 
-    /// <summary>Of the talosconfig and the kubeconfig.</summary>
+    /// <summary>The certificates in the talosconfig and the kubeconfig.</summary>
     internal IReadOnlyList<CertificateLife> Certificates { get; init; } = [];
 
     public BootstrapRecord? Bootstrap { get; init; }
 
     internal RestoreRecord? Restore { get; init; }
 
-    /// <summary>A run of this folder began a new cluster, and none has finished it.</summary>
+    /// <summary>True if a run from this state folder started to create a cluster, and no run has finished it.</summary>
     internal bool IsDayZero => Bootstrap is { IsDayZero: true };
 
-    /// <summary>Why the record of the bootstrap cannot be used; null when it can, or when there is none.</summary>
+    /// <summary>Why the bootstrap record is unusable; null if it is usable or does not exist.</summary>
     public string? BootstrapProblem { get; init; }
 
     /// <summary>The installer archives that the spec names, and those that 'up' has built, by their paths.</summary>
     public IReadOnlyDictionary<string, ArchiveObservation> Archives { get; init; } = new Dictionary<string, ArchiveObservation>();
 
-    /// <summary>Nodes that a run has upgraded, or installed by an image that they are to be upgraded from.</summary>
+    /// <summary>The nodes that a run has upgraded, or has installed from an image that still needs an upgrade.</summary>
     public IReadOnlyDictionary<string, UpgradeRecord> Upgraded { get; init; } = new Dictionary<string, UpgradeRecord>();
 
-    /// <summary>Nodes that a run has wiped to bring them back, and that it has not brought back to the end.</summary>
+    /// <summary>The nodes that a run has wiped for a reinstall that has not finished.</summary>
     public IReadOnlySet<string> Wiped { get; init; } = new HashSet<string>();
 
     /// <summary>The targets of a recent run that has not succeeded. Nodes among them may be rebooting.</summary>
     internal IReadOnlySet<string> InProgress { get; init; } = new HashSet<string>();
 
-    /// <summary>By the name of the Node; null until Kubernetes has answered.</summary>
+    /// <summary>The upgrade annotations by Node name; null until Kubernetes has responded.</summary>
     internal IReadOnlyDictionary<string, UpgradeMark>? Marks { get; init; }
 
     /// <summary>Identifies the image's archive as an <see cref="UpgradeRecord"/> does; null without a usable archive.</summary>
@@ -57,7 +57,7 @@ public sealed record LocalObservation
         image switch
         {
             { IsBuiltByUp: true } => image.Name,
-            // Many archives that a spec names have the same file name and image name.
+            // Use the digest, because different archives in a spec often have the same file name and image name.
             { Archive: { } path } => Archives.GetValueOrDefault(path)?.Digest,
             _ => null,
         };
@@ -66,7 +66,7 @@ public sealed record LocalObservation
     internal bool IsRecordOf(string digest, UpgradeRecord record, NodeObservation seen) =>
         record.Image == digest || FindMarks(seen).Any(mark => mark.Image == record.Image && mark.Digest == digest);
 
-    /// <summary>The mark on the node's Node, and the state folder's copy.</summary>
+    /// <summary>Returns the node's upgrade marks: the annotation on its Node, and the copy in the state folder.</summary>
     internal IEnumerable<UpgradeMark> FindMarks(NodeObservation seen) =>
         new[]
         {
@@ -74,26 +74,26 @@ public sealed record LocalObservation
             Upgraded.GetValueOrDefault(seen.Name)?.Mark,
         }.OfType<UpgradeMark>();
 
-    /// <summary>The node's last upgrade, whoever made it.</summary>
+    /// <summary>Finds the node's last upgrade, regardless of which operator or daemon ran it.</summary>
     internal UpgradeRecord? FindUpgrade(string node, NodeObservation? seen) =>
         LastUpgrade.Find(seen, this)?.Record ?? Upgraded.GetValueOrDefault(node);
 }
 
-/// <param name="Digest"><c>sha256:</c> and 64 hexadecimal digits, over the file; null when it cannot be used.</param>
+/// <param name="Digest">The file's digest, <c>sha256:</c> and 64 hexadecimal digits; null if the file is unusable.</param>
 /// <param name="Bytes">Size of the file.</param>
-/// <param name="Problem">Why it cannot be used.</param>
+/// <param name="Problem">Why the file is unusable.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ArchiveObservation(string? Digest, long Bytes, string? Problem);
 
 /// <param name="Image">The image that the node was last upgraded to: its reference, or the digest or name of its archive.</param>
-/// <param name="WrittenIn">Id of the boot in which it was written and which it was not seen to come back from; null once it was.</param>
+/// <param name="WrittenIn">The ID of the boot in which the image was written; null once the node is seen to have rebooted.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpgradeRecord(string Image, string? WrittenIn)
 {
-    /// <summary>In the place of an image: the node did not boot the new one.</summary>
+    /// <summary>Stored instead of an image if the node did not boot the new image.</summary>
     public const string Former = "the image from before its last upgrade";
 
-    /// <summary>In the place of an image: a wiped machine got its config, but its system is not the one for its new role.</summary>
+    /// <summary>Stored instead of an image if a wiped machine got its config but still runs the image of its previous role.</summary>
     internal const string BeforeWipe = "the image from before it was wiped";
 
     /// <summary>Extensions that the node had before that upgrade and lacked after it; null for none.</summary>
@@ -101,22 +101,22 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? LostExtensions { get; init; }
 
-    /// <summary>The node came back from that upgrade without kernel arguments that it was to have.</summary>
+    /// <summary>True if the node booted after that upgrade without some of its expected kernel arguments.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksArguments { get; init; }
 
-    /// <summary>The image that the node left for its former system, and that its other boot entry holds now.</summary>
+    /// <summary>The image that the node was rolled back from, which its other boot entry holds.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Left { get; init; }
 
-    /// <summary>Null in records of older releases, and of machines that were installed.</summary>
+    /// <summary>The upgrade's mark; null in records from older releases and in records of installs.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal UpgradeMark? Mark { get; init; }
 
-    /// <summary>After a boot of the other entry: the two change places.</summary>
+    /// <summary>Returns the record after the node boots its other entry, with the two images swapped.</summary>
     internal UpgradeRecord Swap() =>
         this with
         {
@@ -128,15 +128,15 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
 }
 
 /// <summary>
-/// The one effect of a cluster's life that may happen once. It is written before the call, so that whoever comes after a
-/// crash asks the same node again instead of starting a second etcd cluster elsewhere.
+/// Records the etcd bootstrap, which may happen only once in a cluster's life. It is written before the call, so that a run after a crash
+/// retries on the same node instead of starting a second etcd cluster elsewhere.
 /// </summary>
-/// <param name="Node">Null until one was asked: a run found every machine blank, so nobody can have bootstrapped them.</param>
-/// <param name="Confirmed">True once etcd answered with a member.</param>
+/// <param name="Node">The node that was asked to bootstrap. Null if a run found every machine blank and has not sent the call yet.</param>
+/// <param name="Confirmed">True once etcd has listed a member.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BootstrapRecord(string? Node, bool Confirmed)
 {
-    /// <summary>True from the bootstrap until a run of this folder has brought Cilium and the policies into the new cluster.</summary>
+    /// <summary>True from the bootstrap until a run from this state folder has installed Cilium and the policies.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsCilium { get; init; }
 

@@ -3,7 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Which Kubernetes object: <c>cilium.io/v2 CiliumNetworkPolicy ns/name</c>. The namespace is empty for cluster scope.</summary>
+/// <summary>
+/// Identifies a Kubernetes object, such as <c>cilium.io/v2 CiliumNetworkPolicy ns/name</c>. The namespace is empty for cluster-scoped
+/// objects.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ManifestId(string ApiVersion, string Kind, string Namespace, string Name)
 {
@@ -12,18 +15,18 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
     public override string ToString() => Namespace.Length > 0 ? $"{Kind}/{Namespace}/{Name}" : $"{Kind}/{Name}";
 }
 
-/// <summary>A Kubernetes object that Slipway wants to be there, to be applied server-side.</summary>
+/// <summary>A desired Kubernetes object, for server-side apply.</summary>
 /// <param name="Content">The whole object, with apiVersion, kind and metadata.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
-    /// <summary>The object is one of Slipway's own records, so it is written also when somebody else has restored it.</summary>
+    /// <summary>True to force field conflicts. Slipway's own records must be written even if someone else has restored them.</summary>
     internal bool ForcesConflicts { get; init; }
 
-    /// <summary>Takes the id from the object; missing parts are empty.</summary>
+    /// <summary>Creates a manifest with the ID read from the object; missing parts of the ID are empty.</summary>
     public static Manifest Read(JsonObject content) => Read($"{content["apiVersion"]}", $"{content["kind"]}", content);
 
-    /// <summary>The same for an item of a list, which does not say what it is.</summary>
+    /// <summary>Creates a manifest from a list item, which has no apiVersion or kind of its own.</summary>
     public static Manifest Read(string apiVersion, string kind, JsonObject content)
     {
         var metadata = content["metadata"] as JsonObject;

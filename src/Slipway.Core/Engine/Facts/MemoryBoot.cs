@@ -1,25 +1,27 @@
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// A machine is installed when it boots from its disk. Talos asks only whether a disk has META (v1alpha1_state.go, Installed), which an
-/// installer makes before it writes the system. After a failure in between, no installer runs again: an ISO halts, and any other medium
-/// runs the node from memory.
+/// Detects a machine that runs Talos from memory instead of from its disk. Talos considers itself installed if a disk has a META partition
+/// (v1alpha1_state.go, Installed), which the installer creates before it writes the system. If the installer fails in between, it never
+/// runs again: an ISO halts, and any other medium runs the node from memory.
 /// </summary>
 internal static class MemoryBoot
 {
     public const string State = "runs from memory, not from its disk";
 
-    /// <summary>The API of maintenance mode wipes no disk that has META.</summary>
+    /// <summary>
+    /// The advice for erasing the disk from the boot medium. The maintenance mode API does not wipe a disk that has META.
+    /// </summary>
     public const string EraseByMedium =
         "erase its system disk: choose 'Reset' in the ISO's boot menu, or boot once with talos.experimental.wipe=system added to the "
         + "kernel line of 'slipway boot-script'";
 
-    /// <summary>A halted machine has no API, so only its console tells.</summary>
+    /// <summary>The advice for a machine that may have halted. It then has no API, so only its console shows this.</summary>
     public const string IfHalted =
         "an ISO halts after a failed installer, with 'Talos is already installed' on the console; if the disk does not boot, "
         + EraseByMedium;
 
-    /// <summary>Finds the sign that a machine with Talos' partitions has booted from another medium; null when it shows none.</summary>
+    /// <summary>Returns the evidence that a machine with Talos partitions has booted from another medium; null if there is none.</summary>
     public static string? FindSign(NodeObservation? seen)
     {
         if (
@@ -40,7 +42,7 @@ internal static class MemoryBoot
             return $"its kernel has {argument.Split('=')[0]}=, which only a boot medium sets";
         }
 
-        // GRUB has a partition BOOT. Talos sets Uki by the EFI variable that the installer writes last, so a kexec keeps it
+        // GRUB has a BOOT partition. Talos derives Uki from the EFI variable that the installer writes last, so a kexec preserves it
         // (controllers/runtime/security_state.go).
         var labels = system.Content?.Split(", ") ?? [];
         return labels.Contains("EFI") && !labels.Contains("BOOT") && seen.Boot.Uki == false
@@ -49,7 +51,10 @@ internal static class MemoryBoot
             : null;
     }
 
-    /// <summary>Nothing tells an empty EFI partition from a wrong boot order, so the step that destroys nothing comes first.</summary>
+    /// <summary>
+    /// Returns the recovery steps. An empty EFI partition cannot be distinguished from a wrong boot order, so the non-destructive step
+    /// comes first.
+    /// </summary>
     public static string DescribeWayOn(NodeObservation seen, string address)
     {
         var erase = seen switch
@@ -63,7 +68,10 @@ internal static class MemoryBoot
             + $"again, and run 'slipway up --trust-fingerprint {seen.Name}=FINGERPRINT' with the new one from its console";
     }
 
-    /// <summary>iPXE and 'boot-script' name their initramfs, and every ISO has the other (Talos: pkg/imager/imager.go).</summary>
+    /// <summary>
+    /// True for a kernel argument that only a boot medium sets: iPXE and 'boot-script' set initrd, and every ISO sets
+    /// talos.halt_if_installed (Talos: pkg/imager/imager.go).
+    /// </summary>
     private static bool IsOfMedium(string argument) =>
         argument.StartsWith("initrd=", StringComparison.Ordinal) || argument == "talos.halt_if_installed=1";
 }

@@ -3,28 +3,30 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>Details of a running node beyond an observation. Lists are empty where the version or our role does not tell.</summary>
+/// <summary>
+/// Details of a running node beyond its observation. Lists are empty if the Talos version or the client's role does not expose them.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeDetail
 {
     public static NodeDetail Nothing { get; } = new();
 
-    /// <summary>By absolute path, those that checks asked for.</summary>
+    /// <summary>The files that checks requested, by absolute path.</summary>
     public IReadOnlyDictionary<string, FileContent> Files { get; init; } = new Dictionary<string, FileContent>();
 
-    /// <summary>Names in each folder that checks asked for; a folder that is not there is missing.</summary>
+    /// <summary>The listing of each folder that checks requested. A folder that does not exist has no entry.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Folders { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
     public IReadOnlyList<ServiceObservation> Services { get; init; } = [];
 
-    /// <summary>Null when the node does not tell.</summary>
+    /// <summary>The user volumes; null if the node does not report them.</summary>
     public IReadOnlyList<VolumeObservation>? Volumes { get; init; }
 
     public IReadOnlyList<ExtensionObservation> Extensions { get; init; } = [];
 
     public IReadOnlyList<EthernetObservation> Ethernets { get; init; } = [];
 
-    /// <summary>Without the routes that the kernel adds for the node's addresses. Null when the node does not tell.</summary>
+    /// <summary>The routes, excluding those that the kernel adds for the node's addresses; null if the node does not report them.</summary>
     public IReadOnlyList<RouteObservation>? Routes { get; init; }
 
     /// <summary>Addresses, with prefix length, from the kernel's command line, the platform or the config: none that DHCP gave.</summary>
@@ -32,7 +34,7 @@ public sealed record NodeDetail
 
     public IReadOnlyList<CounterObservation> Counters { get; init; } = [];
 
-    /// <summary>Null when the node could not query its time server.</summary>
+    /// <summary>The node's clock and its time server's; null if the node could not query the server.</summary>
     public ClockObservation? Clock { get; init; }
 
     public ProcessorObservation? Processor { get; init; }
@@ -42,48 +44,48 @@ public sealed record NodeDetail
     /// <summary>The image that a machine in maintenance mode runs, also from a boot medium; null for a configured node.</summary>
     internal BootObservation? BootedImage { get; init; }
 
-    /// <summary>Null when none runs on the node.</summary>
+    /// <summary>The state of KubePrism; null if it does not run on the node.</summary>
     public KubePrismObservation? KubePrism { get; init; }
 
-    /// <summary>Why the API server of a control plane that is not ready does not start; null when nothing says so.</summary>
+    /// <summary>Why the API server of an unready control plane does not start; null if no cause was found.</summary>
     internal string? ApiServerProblem { get; init; }
 
-    /// <summary>Size of all memory modules, in MiB; null when the firmware does not tell.</summary>
+    /// <summary>The total size of the memory modules, in MiB; null if the firmware does not report it.</summary>
     public long? MemoryMib { get; init; }
 
-    /// <summary>Labels on the Kubernetes Node object; null while the node knows of none.</summary>
+    /// <summary>The labels on the Kubernetes Node; null while the node has no Node object.</summary>
     public IReadOnlyDictionary<string, string>? KubernetesLabels { get; init; }
 
     /// <summary>Policies of Talos' nftables chains, by the chain's name: <c>accept</c> or <c>drop</c>.</summary>
     public IReadOnlyDictionary<string, string> Chains { get; init; } = new Dictionary<string, string>();
 }
 
-/// <summary>The node's own way to the Kubernetes API.</summary>
-/// <param name="Host">Where it listens.</param>
-/// <param name="Healthy">Whether an API server behind it answers.</param>
+/// <summary>The state of KubePrism, the node's local load balancer for the Kubernetes API.</summary>
+/// <param name="Host">The address that KubePrism listens on.</param>
+/// <param name="Healthy">True if an API server behind KubePrism responds.</param>
 public sealed record KubePrismObservation(string Host, bool Healthy);
 
 /// <param name="Healthy">Null for a service without a health check.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceObservation(string Id, string State, bool? Healthy, string Message)
 {
-    /// <summary>Why it last exited or could not start, from its events; null when it was healthy since.</summary>
+    /// <summary>Why the service last exited or failed to start, from its events; null if it has been healthy since.</summary>
     public string? Failure { get; init; }
 
     /// <summary>Its newest event, such as what it waits for.</summary>
     public string? LastEvent { get; init; }
 
-    /// <summary>True when it has failed or was stopped; false while it runs or is on its way up.</summary>
+    /// <summary>True if the service has failed or was stopped; false while it is running or starting.</summary>
     public bool HasStopped() =>
         State != "Running"
-        // A bootstrap stops the etcd that waits, and starts another (Talos: system/services/etcd.go).
+        // A bootstrap stops the waiting etcd and starts a new one (Talos: system/services/etcd.go).
         && LastEvent != "Bootstrap requested"
         && (Failure is not null || State is "Failed" or "Finished" or "Stopping" or "Skipped");
 
-    /// <summary>Whether this is etcd and it runs, well or not.</summary>
+    /// <summary>True if this is the etcd service and it is running, even if it is unhealthy.</summary>
     internal bool IsRunningEtcd => this is { Id: "etcd", State: "Running" };
 
-    /// <summary>Its state with its own last words, fit for a message; null when it is well.</summary>
+    /// <summary>The service's state and last message, for an error report; null if the service is healthy.</summary>
     internal string? Problem =>
         this is { State: "Running", Healthy: not false } or { State: "Finished" } ? null
         : Failure is not null ? $"{State}, failed: {Excerpt.Clean(Failure, LongestWords)}"
@@ -98,7 +100,9 @@ public sealed record ServiceObservation(string Id, string State, bool? Healthy, 
 /// <summary>A system extension inside the image that the node booted.</summary>
 public sealed record ExtensionObservation(string Name, string Version);
 
-/// <summary>EthernetStatus: what ethtool says of a NIC. Keys as Talos spells them (<c>rx</c>, <c>rx-max</c>, <c>combined</c>).</summary>
+/// <summary>
+/// A NIC's ethtool settings from EthernetStatus. The keys are those of Talos (<c>rx</c>, <c>rx-max</c>, <c>combined</c>).
+/// </summary>
 /// <param name="Features"><c>on</c>, <c>off</c>, <c>on [fixed]</c> … by name.</param>
 public sealed record EthernetObservation(
     string Link,
@@ -116,21 +120,21 @@ public sealed record CounterObservation(string Link, ulong RxPackets, ulong RxEr
 public sealed record ClockObservation(string Server, DateTimeOffset Local, DateTimeOffset Remote);
 
 /// <param name="Count">Logical processors.</param>
-/// <param name="Flags">Flags of the first one, as /proc/cpuinfo has them.</param>
+/// <param name="Flags">The flags of the first processor, as in /proc/cpuinfo.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProcessorObservation(int Count, string Model, IReadOnlyList<string> Flags);
 
 public sealed record SecurityObservation(bool SecureBoot, bool? BootedWithUki);
 
-/// <summary>A file of a node as far as it could be read.</summary>
-/// <param name="Text">Without the white space around it; null when there is no text to be had.</param>
-/// <param name="Problem">Why it could not be read, such as a role that is too low; null for a file that is simply not there.</param>
+/// <summary>The result of reading a file on a node.</summary>
+/// <param name="Text">The trimmed content; null if the file is missing or unreadable.</param>
+/// <param name="Problem">Why the file could not be read, such as an insufficient role; null if it was read or does not exist.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FileContent(string? Text, string? Problem)
 {
     public static FileContent Absent { get; } = new(null, null);
 
-    /// <summary>Nobody asked for it: a check that needs a file has to name it.</summary>
+    /// <summary>The result for a file that was not fetched. A check must declare the files that it needs.</summary>
     public static FileContent NotAsked { get; } = Unreadable("was not requested");
 
     public bool IsAbsent => Text is null && Problem is null;
@@ -141,8 +145,8 @@ public readonly record struct FileContent(string? Text, string? Problem)
 }
 
 /// <summary>
-/// The file behind the key of a kernel setting, by the rule of sysctl.d(5) that Talos follows (pkg/machinery/kernel/kernel.go):
-/// a first separator that is a slash leaves the rest alone, a dot swaps dots and slashes.
+/// Converts the key of a kernel setting to its file path. Talos follows sysctl.d(5) (pkg/machinery/kernel/kernel.go): if the first
+/// separator is a slash, the key is used as is; if it is a dot, dots and slashes are swapped.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelPath

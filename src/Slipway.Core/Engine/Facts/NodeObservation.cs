@@ -7,13 +7,13 @@ namespace Slipway.Core.Observing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum NodeMode
 {
-    /// <summary>No answer; <see cref="NodeObservation.Failure"/> says why.</summary>
+    /// <summary>The node does not respond; <see cref="NodeObservation.Failure"/> says why.</summary>
     Unreachable,
 
-    /// <summary>Answers with its own, unknown certificate: it has no configuration.</summary>
+    /// <summary>The node has no config, and responds with a self-signed certificate.</summary>
     Maintenance,
 
-    /// <summary>Answers to our cluster's certificates.</summary>
+    /// <summary>The node accepts this cluster's certificates.</summary>
     Configured,
 }
 
@@ -31,7 +31,9 @@ public enum NodeStage
     Upgrading,
 }
 
-/// <summary>A snapshot of one node's self-reported state. Fields that the node's mode or version does not tell are null.</summary>
+/// <summary>
+/// A snapshot of one node's self-reported state. Fields are null if the node's mode or Talos version does not expose them.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeObservation
 {
@@ -45,16 +47,16 @@ public sealed record NodeObservation
 
     public NodeFailure? Failure { get; init; }
 
-    /// <summary>The endpoint that forwarded the calls; null when the node answered at its own address.</summary>
+    /// <summary>The endpoint that forwarded the calls; null if the node responded at its own address.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>The node's maintenanceAddress, when its blank machine answered there and not at the node's address.</summary>
+    /// <summary>The node's maintenanceAddress, if its blank machine responded there instead of at the node's address.</summary>
     internal string? Lease { get; init; }
 
-    /// <summary>On a silent node: how a blank machine at its maintenanceAddress differs from the node's.</summary>
+    /// <summary>For an unreachable node: how the blank machine at its maintenanceAddress differs from the expected machine.</summary>
     internal string? OtherAtLease { get; init; }
 
-    /// <summary>On a silent node: why its maintenanceAddress gave no answer either.</summary>
+    /// <summary>For an unreachable node: why its maintenanceAddress did not respond either.</summary>
     internal NodeFailure? LeaseFailure { get; init; }
 
     public ReleaseVersion? Talos { get; init; }
@@ -63,10 +65,12 @@ public sealed record NodeObservation
 
     public string? Serial { get; init; }
 
-    /// <summary>The name that a configured machine goes by, in etcd and Kubernetes too.</summary>
+    /// <summary>The hostname of a configured machine, which is also its name in etcd and Kubernetes.</summary>
     public string? Hostname { get; init; }
 
-    /// <summary>The machine says that it is simulated. A loopback address does not tell: it may be a tunnel to a real one.</summary>
+    /// <summary>
+    /// True if the machine reports that it is simulated. A loopback address is no proof, because it may be a tunnel to a real machine.
+    /// </summary>
     public bool IsRehearsed { get; init; }
 
     /// <summary>Permanent MACs of the physical links, lower case.</summary>
@@ -87,14 +91,14 @@ public sealed record NodeObservation
     public Sensitive? Config { get; init; }
 
     /// <summary>
-    /// The config that is in force, when it is another than the saved one: that one is staged until a reboot, or this one is on trial and
-    /// goes away by itself. Null when both are the same. Told from Talos 1.10 on.
+    /// The active config if it differs from the saved config; otherwise null. They differ while the saved config is staged until a reboot,
+    /// or while the active config is applied in try mode. Reported from Talos 1.10 on.
     /// </summary>
     public Sensitive? ActiveConfig { get; init; }
 
     public string? BootId { get; init; }
 
-    /// <summary>Null on a machine without Talos on a disk, and where the node was asked for its stage alone.</summary>
+    /// <summary>The booted image; null if the machine has no Talos on disk, or if only the node's stage was queried.</summary>
     public BootObservation? Boot { get; init; }
 
     internal bool HasFilterExtension => FilterVersion is not null;
@@ -102,19 +106,21 @@ public sealed record NodeObservation
     /// <summary>The version of the packet filter's extension in the booted image; null if the image has none, or was not seen.</summary>
     internal string? FilterVersion => Boot?.Extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name)?.Version;
 
-    /// <summary>Null when no status of the packet filter's agent was read.</summary>
+    /// <summary>The status of the XDP filter's agent; null if it was not read.</summary>
     internal FilterAgentObservation? FilterAgent { get; init; }
 
-    /// <summary>The service of the packet filter's agent was stopped or has failed. Talos does not start it again.</summary>
+    /// <summary>True if the service of the XDP filter's agent was stopped or has failed. Talos does not restart it.</summary>
     internal bool IsFilterStopped { get; init; }
 
-    /// <summary>Says whether a machine in maintenance mode booted with Secure Boot. <see cref="Boot"/> says it of the others.</summary>
+    /// <summary>Whether a machine in maintenance mode booted with Secure Boot. For other machines, see <see cref="Boot"/>.</summary>
     internal bool? SecureBoot { get; init; }
 
     /// <summary>The system that a blank machine booted from its ISO or from the network. Null once Talos is on a disk.</summary>
     internal BootObservation? BootMedium { get; init; }
 
-    /// <summary>META's key 0x0a: a network that Talos sets up with or without a config. Null when there is none.</summary>
+    /// <summary>
+    /// The value of META key 0x0a: a network configuration that Talos applies with or without a machine config. Null if it is not set.
+    /// </summary>
     internal string? NetworkKey { get; init; }
 
     public IReadOnlyList<DiskObservation> Disks { get; init; } = [];
@@ -123,47 +129,52 @@ public sealed record NodeObservation
 
     internal IReadOnlyList<ProvidedServers> ProvidedServers { get; init; } = [];
 
-    /// <summary>Logical CPUs that the firmware tells of (SMBIOS); null when it tells of none. Known in maintenance mode too.</summary>
+    /// <summary>The number of logical CPUs in SMBIOS; null if the firmware reports none. Also available in maintenance mode.</summary>
     public int? Threads { get; init; }
 
-    /// <summary>Cores that the firmware tells of; null when it tells of none.</summary>
+    /// <summary>The number of cores in SMBIOS; null if the firmware reports none.</summary>
     public int? Cores { get; init; }
 
     /// <summary>
-    /// Base64 of SHA-256 over the SubjectPublicKeyInfo of the certificate that the node showed. On an unreachable node: that of a machine
-    /// in maintenance mode which is not the one that the spec names.
+    /// The Base64 SHA-256 hash of the SubjectPublicKeyInfo in the node's certificate. For an unreachable node, it is the fingerprint of a
+    /// machine in maintenance mode that does not match the spec.
     /// </summary>
     public string? Fingerprint { get; init; }
 
-    /// <summary>Member id in etcd, hexadecimal, when the node says that it is one.</summary>
+    /// <summary>The node's etcd member ID in hexadecimal; null unless the node reports that it is a member.</summary>
     public string? EtcdMemberId { get; init; }
 
     public bool? TimeSynced { get; init; }
 
-    /// <summary>Why the last attempt to install failed, in the node's words; it tries again by itself. Told from Talos 1.14 on.</summary>
+    /// <summary>Talos' error for the last failed install attempt, which it retries automatically. Reported from Talos 1.14 on.</summary>
     public string? InstallFailure { get; init; }
 
-    /// <summary>In maintenance mode, whatever its fingerprint is.</summary>
+    /// <summary>True if the machine is in maintenance mode, even if its fingerprint does not match.</summary>
     internal bool IsBlank => this is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
 
-    /// <summary>Nothing answered. A blank machine and one that refuses our certificate have answered.</summary>
+    /// <summary>
+    /// True if nothing responded at the address. False for a blank machine, and for a machine that rejects Slipway's certificate.
+    /// </summary>
     internal bool IsSilent => IsNotAnswering && Fingerprint is null;
 
     /// <summary>The node is unreachable because the connection failed or timed out, not because either side refused the other.</summary>
     internal bool IsNotAnswering =>
         Mode == NodeMode.Unreachable && Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut };
 
-    /// <summary>On an unreachable node: the answers of a machine at its address that is not taken for the node, and gets nothing.</summary>
+    /// <summary>
+    /// For an unreachable node: the observation of a machine at its address that is not accepted as this node. Slipway sends nothing to
+    /// that machine.
+    /// </summary>
     internal NodeObservation? Unconfirmed { get; init; }
 
-    /// <summary>Whichever machine has the node's address.</summary>
+    /// <summary>The observation of the machine at the node's address, whether or not it is accepted as this node.</summary>
     internal NodeObservation Machine => Unconfirmed ?? this;
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeFailure(FailureReason Reason, string Message)
 {
-    /// <summary>The machine has a configuration, and its certificate is not from our CA.</summary>
+    /// <summary>True if the machine is configured, and its certificate is not from this cluster's CA.</summary>
     public bool IsOfOtherCluster { get; init; }
 
     /// <inheritdoc cref="SlipwayException.IsLate"/>
@@ -189,7 +200,7 @@ public sealed record DiskObservation(
     bool ReadOnly
 )
 {
-    /// <summary>Its filesystem and the labels of its partitions; empty for a blank disk, null when the node does not say.</summary>
+    /// <summary>The disk's filesystem and partition labels; empty for a blank disk, null if the node does not report them.</summary>
     public string? Content { get; init; }
 
     /// <summary>Its other names, such as <c>/dev/disk/by-id/nvme-eui.0025</c>.</summary>
@@ -203,7 +214,9 @@ public sealed record DiskObservation(
     /// <summary>True for a RAID array or a device-mapper volume, which Talos lists like a disk.</summary>
     internal bool IsArray => Members.Count > 0 || IsRaid || Device.StartsWith("/dev/dm-", StringComparison.Ordinal);
 
-    /// <summary>True for an open encrypted volume. LVM and multipath use the device mapper too, and their links say so.</summary>
+    /// <summary>
+    /// True for an open encrypted volume. LVM and multipath also use the device mapper, but their symlinks identify them.
+    /// </summary>
     internal bool IsOpenVolume =>
         Device.StartsWith("/dev/dm-", StringComparison.Ordinal)
         && Symlinks.All(link =>
@@ -212,12 +225,12 @@ public sealed record DiskObservation(
 
     internal bool IsRaid => Device.StartsWith("/dev/md", StringComparison.Ordinal);
 
-    /// <summary>Tells whether the disk has this data volume, such as <c>ledger</c>.</summary>
+    /// <summary>True if the disk has this data volume, such as <c>ledger</c>.</summary>
     internal bool Holds(string volume) => Content?.Split(", ").Contains($"u-{volume}") == true;
 }
 
-/// <param name="SpeedMbit">0 when the link does not say.</param>
-/// <param name="Addresses">With their prefix length.</param>
+/// <param name="SpeedMbit">The link speed in Mbit/s; 0 if it is not reported.</param>
+/// <param name="Addresses">The link's addresses, with prefix length.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkObservation(
     string Name,
@@ -229,25 +242,25 @@ public sealed record LinkObservation(
     IReadOnlyList<string> Addresses
 )
 {
-    /// <summary>Ethernet that no software made.</summary>
+    /// <summary>True for a physical Ethernet link.</summary>
     public bool IsPhysical { get; init; }
 
     /// <summary>Other names by which a machine config may refer to the link, such as <c>enx</c> and its MAC address.</summary>
     internal IReadOnlyList<string> AltNames { get; init; } = [];
 
-    /// <summary>The address that the NIC was made with; the present one changes inside a bond. Null when the link has none.</summary>
+    /// <summary>The NIC's factory MAC address; null if it has none. The current MAC address changes inside a bond.</summary>
     public string? PermanentMac { get; init; }
 
-    /// <summary><c>0000:81:00.0</c>; null for links that are on no bus.</summary>
+    /// <summary>The bus address, such as <c>0000:81:00.0</c>; null for a link that is not on a bus.</summary>
     public string? BusPath { get; init; }
 
-    /// <summary><c>vlan</c>, <c>bond</c> …; empty for a link that no software made.</summary>
+    /// <summary>The kind of a virtual link, such as <c>vlan</c> or <c>bond</c>; empty for a physical link.</summary>
     public string Kind { get; init; } = "";
 
-    /// <summary>The kernel's number of the link; 0 when it is not known.</summary>
+    /// <summary>The kernel's interface index; 0 if unknown.</summary>
     public int Index { get; init; }
 
-    /// <summary>Index of the link beneath, which a VLAN has; else 0.</summary>
+    /// <summary>The index of a VLAN's parent link; otherwise 0.</summary>
     public int ParentIndex { get; init; }
 
     /// <summary>Index of the bond or bridge that the link is a member of; else 0.</summary>
@@ -259,7 +272,7 @@ public sealed record LinkObservation(
     /// <summary>Null unless the link is a bond.</summary>
     public BondObservation? Bond { get; init; }
 
-    /// <summary>True for the NIC that the spec means by this member of a bond.</summary>
+    /// <summary>True if this NIC matches a bond member in the spec.</summary>
     internal bool Is(BondMember member) =>
         IsPhysical
         && member switch
@@ -269,12 +282,12 @@ public sealed record LinkObservation(
             _ => BusPath == member.Pci,
         };
 
-    /// <summary>True for the parent of this VLAN, and for the members of this bond or bridge.</summary>
+    /// <summary>True if <paramref name="other"/> is the parent of this VLAN, or a member of this bond or bridge.</summary>
     internal bool RestsOn(LinkObservation other) =>
         other.Index > 0 && (other.Index == ParentIndex || (other.MasterIndex == Index && Kind is "bond" or "bridge"));
 }
 
-/// <summary>Settings of a bond, in the words of the kernel.</summary>
+/// <summary>The settings of a bond, with the kernel's names for the values.</summary>
 public sealed record BondObservation(string Mode, string? LacpRate, string? XmitHashPolicy);
 
 /// <summary>A route of the main table.</summary>
@@ -309,13 +322,16 @@ internal static class KernelLine
 {
     private const string Talos = "[talos]";
 
-    /// <summary>The installer writes there as Talos does, without its prefix (Talos: internal/pkg/install/install.go).</summary>
+    /// <summary>
+    /// Returns the text of an installer line. The installer logs like Talos, but without Talos' prefix (Talos:
+    /// internal/pkg/install/install.go).
+    /// </summary>
     public static string? FindInstallerText(string line) =>
         FindText(line) is { } text && !text.StartsWith(Talos, StringComparison.Ordinal) ? Excerpt.Clean(text, 400) : null;
 
     /// <summary>
-    /// Talos repeats a failed pull for 20 minutes and sends no event. It logs each different error once, so the past must be read too
-    /// (Talos: internal/pkg/containers/image/image.go).
+    /// Returns the error of a failed image pull. Talos retries for 20 minutes without sending an event. It logs each distinct error only
+    /// once, so earlier log lines must be read too (Talos: internal/pkg/containers/image/image.go).
     /// </summary>
     public static string? FindPullFailure(string line) =>
         FindText(line) is { } text && text.StartsWith($"{Talos} retrying error: failed to pull image ", StringComparison.Ordinal)

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Draining;
 
-/// <summary>A pod on a node, as far as it matters to whoever wants the node empty.</summary>
+/// <summary>The facts about a pod that matter for draining its node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodePod
 {
@@ -13,10 +13,10 @@ public sealed record NodePod
 
     public required string Uid { get; init; }
 
-    /// <summary>Kind of the controller that makes it again elsewhere; null when nobody does.</summary>
+    /// <summary>The kind of the controller that recreates the pod; null if it has no controller.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Stands for a static pod, which belongs to the node and not to the API.</summary>
+    /// <summary>True for the mirror of a static pod, which the kubelet manages rather than the API.</summary>
     public bool IsMirror { get; init; }
 
     public bool HasEmptyDir { get; init; }
@@ -25,13 +25,15 @@ public sealed record NodePod
 
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>True for a pod of the release that Slipway installs, such as hubble-ui: its emptyDirs hold scratch files alone.</summary>
+    /// <summary>
+    /// True for a pod of the Cilium release that Slipway installs, such as hubble-ui. Its emptyDirs hold only scratch files.
+    /// </summary>
     public bool IsOfCilium { get; init; }
 
-    /// <summary>True for a pod of 'slipway serve': all that its emptyDirs must keep is in the cluster too.</summary>
+    /// <summary>True for a pod of 'slipway serve'. Any lasting data in its emptyDirs is also stored in the cluster.</summary>
     internal bool IsOfDaemon => Namespace == DaemonPods.Namespace && Labels.Contains(DaemonPods.Label);
 
-    /// <summary>Succeeded or Failed: it has nothing to lose.</summary>
+    /// <summary>True in the phase Succeeded or Failed, in which deleting the pod loses nothing.</summary>
     public bool IsFinished { get; init; }
 
     public bool IsTerminating { get; init; }
@@ -42,7 +44,7 @@ public sealed record NodePod
     /// <summary>When the grace period of a pod that is terminating ends, by the API server's clock.</summary>
     public DateTimeOffset? GraceEnds { get; init; }
 
-    /// <summary>They keep a pod that has ended from being deleted.</summary>
+    /// <summary>The finalizers, which block the deletion of a terminated pod.</summary>
     public IReadOnlyList<string> Finalizers { get; init; } = [];
 
     /// <inheritdoc cref="Ports.ClusterPod.Problem"/>

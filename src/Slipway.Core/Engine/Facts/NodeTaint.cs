@@ -7,19 +7,21 @@ namespace Slipway.Core.Observing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeTaint(string Key, string Value, string Effect)
 {
-    /// <summary>Pods that do not tolerate it must leave.</summary>
+    /// <summary>True if the taint evicts pods that do not tolerate it.</summary>
     internal bool Evicts => Effect == "NoExecute";
 
-    /// <summary>Pods that do not tolerate it are not scheduled.</summary>
+    /// <summary>True if the taint prevents scheduling of pods that do not tolerate it.</summary>
     internal bool IsBinding => Effect != "PreferNoSchedule";
 
-    /// <summary>Kubernetes, a cloud provider or Cilium sets and removes it by the node's state, as with a taint for the start.</summary>
+    /// <summary>
+    /// True if Kubernetes, a cloud provider or Cilium sets and removes the taint based on the node's state, as with a startup taint.
+    /// </summary>
     internal bool IsTransient => Key.Split('/') is ["node.kubernetes.io" or "node.cloudprovider.kubernetes.io" or "node.cilium.io", _];
 
     /// <param name="text"><c>[value:]Effect</c>, as Talos writes it.</param>
     internal static NodeTaint Parse(string key, string text) =>
         text.Split(':', 2) is [var value, var effect] ? new(key, value, effect) : new(key, "", text);
 
-    /// <summary>As kubectl writes it.</summary>
+    /// <summary>Formats the taint as kubectl does.</summary>
     public override string ToString() => Value.Length > 0 ? $"{Key}={Value}:{Effect}" : $"{Key}:{Effect}";
 }

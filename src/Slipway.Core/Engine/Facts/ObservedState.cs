@@ -2,8 +2,8 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Nodes and cluster as they were seen at about one moment.</summary>
-/// <param name="Nodes">By name in the spec; a node that was not asked is missing.</param>
+/// <summary>The observed state of the nodes and the cluster at roughly one point in time.</summary>
+/// <param name="Nodes">The observations by node name. A node that was not queried has no entry.</param>
 /// <param name="Local">Contents of this machine's state folder.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ObservedState(IReadOnlyDictionary<string, NodeObservation> Nodes, ClusterObservation Cluster, LocalObservation Local)

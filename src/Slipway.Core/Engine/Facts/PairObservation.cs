@@ -3,44 +3,51 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>One validator of the spec as it runs: its pod on each node, and which of them has the staked identity.</summary>
-/// <param name="VoteAccount">Null for a validator that does not vote; nobody is asked for an identity then.</param>
-/// <param name="Members">Also those on nodes that the spec does not name any more.</param>
+/// <summary>The observed state of one validator in the spec: its pod on each node, and which pod has the staked identity.</summary>
+/// <param name="VoteAccount">The vote account; null for a non-voting validator, whose identity is not queried.</param>
+/// <param name="Members">The pods, including those on nodes that the spec no longer lists.</param>
 internal sealed record PairObservation(string Name, string Namespace, string? VoteAccount, IReadOnlyList<PairMember> Members)
 {
     /// <summary>
-    /// From the validator's ConfigMap: records of earlier terms are revoked. 0 when it has none: see <see cref="HasHadHolder"/>.
+    /// The term in the validator's ConfigMap, which revokes holder records of earlier terms. It is 0 if the ConfigMap has none; see
+    /// <see cref="HasHadHolder"/>.
     /// </summary>
     public long Term { get; init; }
 
-    /// <summary>The identity that is to have a holder, as <see cref="FindIdentity"/> tells it; null when no member told it.</summary>
+    /// <summary>The staked identity, as determined by <see cref="FindIdentity"/>; null if no member reported it.</summary>
     public string? Identity { get; init; }
 
-    /// <summary>The identity that the vote account names; null when no member told it.</summary>
+    /// <summary>The identity in the vote account; null if no member reported it.</summary>
     public string? AccountIdentity { get; init; }
 
-    /// <summary>The identity of the last holder, from the ConfigMap; null before a switch has noted it.</summary>
+    /// <summary>The identity of the last holder, from the ConfigMap; null until a switch has recorded it.</summary>
     public string? LastIdentity { get; init; }
 
     public bool HasSecret { get; init; }
 
-    /// <summary>Set when its Secret lacks the identity's file. It is read only for a plan, and only while nobody votes.</summary>
+    /// <summary>
+    /// Set if the validator's Secret lacks the identity file. It is read only for a plan, and only while no member votes.
+    /// </summary>
     public Advice? MissingIdentity { get; init; }
 
-    /// <summary>The Service that has the name of its RPC's, or null. It is read only for a plan: a switch does not need it.</summary>
+    /// <summary>
+    /// The existing Service with the name of the validator's RPC Service, or null. It is read only for a plan, because a switch does not
+    /// need it.
+    /// </summary>
     public JsonObject? Service { get; init; }
 
     /// <summary>
-    /// The ConfigMap may be lost or restored, so the records count too. A spare's does not: it is written before a switch.
+    /// The newest term in the ConfigMap or in the holder records, because the ConfigMap may have been lost or restored. A spare's record is
+    /// ignored, because it is written before a switch.
     /// </summary>
     public long NewestTerm => Math.Max(Term, HolderRecord.FindNewestTerm(Members.Select(member => member.Record ?? member.DiskRecord)));
 
     public bool HasHadHolder => NewestTerm > 0;
 
-    /// <summary>There is no term, and the disk that could not be read may have a newer one than the others.</summary>
+    /// <summary>True if the ConfigMap has no term, and an unreadable disk may have a newer term than the other disks.</summary>
     public bool IsTermUnknown => Term == 0 && Members.Any(member => member.IsUnread);
 
-    /// <summary>The members that have started with the identity, or would. The newest term comes first.</summary>
+    /// <summary>The members that have started with the staked identity, or would do so, newest term first.</summary>
     public IReadOnlyList<PairMember> Claimants =>
         [
             .. Members
@@ -51,11 +58,14 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
                 .OrderByDescending(TermOf),
         ];
 
-    /// <summary>Of two holders, the one with the older term. They end each other in turns, so mostly only the records show both.</summary>
+    /// <summary>
+    /// If there are two holders, the one with the older term. The two keep making each other exit, so usually only the holder records
+    /// reveal both.
+    /// </summary>
     public PairMember? Rival => Claimants is [_, .., var oldest] ? oldest : null;
 
     /// <summary>
-    /// The member that runs with the staked identity now, whatever its record says, unless it is the <see cref="Rival"/>.
+    /// The only member that currently runs with the staked identity, regardless of its record, excluding the <see cref="Rival"/>.
     /// </summary>
     public PairMember? Voter => Members.Where(member => IsStaked(member) && member != Rival).ToList() is [var only] ? only : null;
 
@@ -77,19 +87,20 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// <summary>True if the identity has had a holder, and now has no <see cref="Voter"/>.</summary>
     public bool HasLostHolder => Voter is null && HasHadHolder;
 
-    /// <summary>A member is stopped, and no other one is the holder or may be.</summary>
+    /// <summary>True if a member is stopped, and no other member is or may be the holder.</summary>
     public bool IsStoppedOnPurpose =>
         Members.Any(member => member.IsStopped)
         && Members.All(member => member.IsStopped || (member.Problem is null && member != Voter && member != Recorded));
 
-    /// <summary>Every member answers, and none runs with the staked identity.</summary>
+    /// <summary>True if every member responds, and none runs with the staked identity.</summary>
     public bool IsSeenVacant => Identity is not null && Members.All(member => member.Identity is not null && !IsStaked(member));
 
     public bool IsStaked(PairMember member) => Identity is not null && member.Identity == Identity;
 
     /// <summary>
-    /// Tells the staked identity. After 'solana vote-update-validator' the vote account names the new one at once, but the old one votes to
-    /// the end of the next epoch. So the old one counts for as long as a holder runs with it, or a Secret has it.
+    /// Determines the staked identity. After 'solana vote-update-validator', the vote account names the new identity immediately, but the
+    /// old identity votes until the end of the next epoch. The old identity therefore counts while a holder runs with it or a Secret
+    /// contains it.
     /// </summary>
     public string? FindIdentity()
     {
@@ -107,16 +118,19 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
         var isPreviousStillInUse = Members.Any(member => member.Identity == previousIdentity || member.SecretKey == previousIdentity);
         return isPreviousStillInUse ? previousIdentity : AccountIdentity;
 
-        // The Secret may have changed since the client read it, so any key counts that the member has not made for itself.
+        // The Secret may have changed since the client read it, so accept any key other than the member's own unstaked key.
         static bool RunsWithKeyFromSecret(PairMember member) =>
             member is { Record.State: HolderRecord.Holder or HolderRecord.Released, Identity: { } key }
             && (key == member.SecretKey || (member.UnstakedKey is not null && key != member.UnstakedKey));
     }
 
-    /// <summary>Tells the identity that a member would take: during a change it is the new one as soon as its Secret has that.</summary>
+    /// <summary>
+    /// Returns the identity that a member would take. During an identity change, that is the new identity as soon as the member's Secret
+    /// has it.
+    /// </summary>
     public string? IdentityFor(PairMember member) => member.SecretKey is { } key && key == AccountIdentity ? key : Identity;
 
-    /// <summary>This member was the last holder when its disks were emptied.</summary>
+    /// <summary>The member that was the last holder when its disks were emptied, if any.</summary>
     public PairMember? EmptiedHolder =>
         Members.FirstOrDefault(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= Term);
 
@@ -125,24 +139,24 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public static long TermOf(PairMember member) => (member.Record ?? member.DiskRecord)?.Term ?? 0;
 }
 
-/// <param name="PodObject">Null while there is none.</param>
+/// <param name="PodObject">The pod; null if it does not exist.</param>
 internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? PodObject)
 {
-    /// <summary>'validator stop' has stopped it. Its disk may still record it as the holder.</summary>
+    /// <summary>True if 'validator stop' has stopped the member. Its disk may still record it as the holder.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>Why its container could not be asked; null when it was.</summary>
+    /// <summary>Why the member's container could not be queried; null if it was queried.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The question to its container ran into its deadline.</summary>
+    /// <summary>True if the query to the member's container timed out.</summary>
     public bool HasTimedOut { get; init; }
 
     public KubeletSign Kubelet { get; init; }
 
-    /// <summary>Why its pod cannot be counted on to start or to end; null when it can.</summary>
+    /// <summary>Why the node cannot be relied on to start or terminate the pod; null if it can.</summary>
     public string? Loss { get; init; }
 
-    /// <summary>No command in its pod has come to an end, so only the votes can show whether its client works.</summary>
+    /// <summary>True if no command in the pod has completed, so that only the votes can show whether the client works.</summary>
     public bool IsOutOfSight => Problem is not null && (Kubelet != KubeletSign.Answered || HasTimedOut);
 
     public bool IsUnread => Problem is not null && DiskRecord is null;
@@ -154,20 +168,20 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     public bool IsOutOfReach => Loss is not null;
 
     /// <summary>
-    /// Its record as Talos has read it. That is tried when its container does not run and another member claims the identity.
+    /// The holder record, read through the Talos API. It is read if the container is not running and another member claims the identity.
     /// </summary>
     public HolderRecord? DiskRecord { get; init; }
 
-    /// <summary>Null when its disk has none, and when the container could not be asked.</summary>
+    /// <summary>The holder record, read in the container; null if the disk has none, or if the container could not be queried.</summary>
     public HolderRecord? Record { get; init; }
 
-    /// <summary>The one that it runs with; null while its RPC does not answer.</summary>
+    /// <summary>The identity that the client runs with; null while its RPC does not respond.</summary>
     public string? Identity { get; init; }
 
     /// <summary>The public key of identity.json, as its pod sees the Secret now; null when it is not known.</summary>
     public string? SecretKey { get; init; }
 
-    /// <summary>The public key that it has made for itself; null when it is not known.</summary>
+    /// <summary>The public key of the member's self-generated unstaked identity; null if unknown.</summary>
     public string? UnstakedKey { get; init; }
 
     /// <summary>The identity that the vote account names, as its client sees it.</summary>
@@ -180,48 +194,51 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>The age of the newest block that its client has replayed; null if unknown.</summary>
     public TimeSpan? BlockAge { get; init; }
 
-    /// <summary>At this look its client was healthy, and at the cluster's newest block.</summary>
+    /// <summary>True if the client was healthy and had caught up with the cluster's newest block when it was observed.</summary>
     public bool IsLevel { get; init; }
 }
 
-/// <summary>What a command in a pod has shown of the node's kubelet.</summary>
+/// <summary>What running a command in a pod revealed about the node's kubelet.</summary>
 internal enum KubeletSign
 {
-    /// <summary>No command was sent, or it has failed for a reason that may lie elsewhere.</summary>
+    /// <summary>No command was sent, or it failed for a reason that may be unrelated to the kubelet.</summary>
     None,
 
     Answered,
 
-    /// <summary>The connection to the kubelet has broken, for example for its certificate. It may well hear Kubernetes.</summary>
+    /// <summary>
+    /// The connection to the kubelet broke, for example because of its certificate. The kubelet may still be in contact with the API
+    /// server.
+    /// </summary>
     HungUp,
 
     /// <summary>The command has timed out, or the API server could not connect to the kubelet.</summary>
     Missed,
 }
 
-/// <summary>How far the cluster and one vote account are, as a validator sees them.</summary>
-/// <param name="Slot">The newest that it has replayed.</param>
-/// <param name="Newest">The newest of which it has a shred.</param>
-/// <param name="Final">The newest that is final.</param>
+/// <summary>The progress of the Solana cluster and of one vote account, as one validator reports it.</summary>
+/// <param name="Slot">The newest slot that the validator has replayed.</param>
+/// <param name="Newest">The newest slot for which the validator has received a shred.</param>
+/// <param name="Final">The newest finalized slot.</param>
 internal sealed record VoteProgress(long Slot, long Newest, long Final, long LastVote, bool HasStake)
 {
     public long SlotsSinceVote => Slot - LastVote;
 }
 
 /// <summary>
-/// One line in a file of the ledger folder, which decides whether the pod starts with the staked identity. It lies beside the vote history
-/// that it vouches for, so neither a reboot nor a restore of etcd changes it.
+/// A one-line file in the ledger folder that decides whether the pod starts with the staked identity. It is stored next to the vote history
+/// that it applies to, so neither a reboot nor an etcd restore changes it.
 /// </summary>
-/// <param name="Term">Grows with each switch.</param>
-/// <param name="Text">The whole line. A step on the node is carried out only if the line is still this one.</param>
+/// <param name="Term">A counter that increases with each switch.</param>
+/// <param name="Text">The whole line. A step runs on the node only if the file still has this line.</param>
 internal sealed record HolderRecord(string State, long Term, string Text)
 {
     public const string Holder = "holder";
 
-    /// <summary>Has let go in this term, and keeps the vote history as it was then.</summary>
+    /// <summary>The state of a member that gave up the identity in this term, and keeps its vote history from that moment.</summary>
     public const string Released = "released";
 
-    /// <summary>Has not had the identity in this term.</summary>
+    /// <summary>The state of a member that has not had the identity in this term.</summary>
     public const string Spare = "spare";
 
     /// <summary>
@@ -230,21 +247,23 @@ internal sealed record HolderRecord(string State, long Term, string Text)
     /// </summary>
     public bool IsEmptiedHolder => State == Released && Text.EndsWith(" emptied", StringComparison.Ordinal);
 
-    /// <summary>The random end makes each line new, so that a late step of a run that was killed finds it changed.</summary>
+    /// <summary>
+    /// Creates a record. The random suffix makes each line unique, so that a delayed step of a killed run detects the change.
+    /// </summary>
     public static HolderRecord Create(string state, long term, string random) =>
         new(state, term, string.Create(CultureInfo.InvariantCulture, $"{state} {term} {random}"));
 
-    /// <returns>Null for an empty line. A damaged one is a spare's, as it is to the pod.</returns>
+    /// <returns>Null for an empty line. A damaged line counts as a spare's record, as it does in the pod.</returns>
     public static HolderRecord? Parse(string text) =>
         text.Length == 0 ? null
         : text.Split(' ') is [var state, var digits, ..] && TryTerm(digits) is { } term ? new(state, term, text)
         : new(Spare, 0, text);
 
-    /// <returns>0 when none of them has had the identity.</returns>
+    /// <returns>0 if no member has had the identity.</returns>
     public static long FindNewestTerm(IEnumerable<HolderRecord?> records) =>
         records.Where(record => record?.State != Spare).Max(record => record?.Term) ?? 0;
 
-    /// <summary>At most 15 digits, so that every shell can compare it and the next one.</summary>
+    /// <summary>Parses a term of at most 15 digits, so that every shell can compare it and its successor.</summary>
     public static long? TryTerm(string? text) =>
         text is { Length: <= 15 } && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : null;
 }

@@ -8,7 +8,7 @@ namespace Slipway.Core.Daemon;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReinstallRequest
 {
-    /// <summary>Begins each warning in <see cref="Plan"/>. The daemon stores these lines, so the label must not change.</summary>
+    /// <summary>The prefix of each warning in <see cref="Plan"/>. The daemon stores these lines, so the prefix must not change.</summary>
     internal const string WarningLabel = "warning: ";
 
     public required string Node { get; init; }
@@ -24,15 +24,17 @@ public sealed record ReinstallRequest
     /// <summary>Actions, lost data and warnings, a line each.</summary>
     public required IReadOnlyList<string> Plan { get; init; }
 
-    /// <summary>A hash in the place of the fingerprint, so that nobody can copy it from here instead of from the console.</summary>
+    /// <summary>A hash of the fingerprint, so that an operator must copy the real fingerprint from the console and not from here.</summary>
     public required string FingerprintHash { get; init; }
 
-    /// <summary>Covers node, fingerprint, marks, machine config and plan: an approval holds for this digest alone.</summary>
+    /// <summary>
+    /// A digest of the node, fingerprint, hardware identifiers, machine config and plan. An approval is valid only for this digest.
+    /// </summary>
     public required string Digest { get; init; }
 
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>The name by which an operator approves this plan and no later one.</summary>
+    /// <summary>The ID with which an operator approves exactly this plan and no later one.</summary>
     internal string PlanId => Digest[..Math.Min(Digest.Length, 12)];
 
     /// <summary>The command that approves it, with a placeholder for the fingerprint.</summary>
@@ -47,13 +49,17 @@ public sealed record ReinstallRequest
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReinstallApproval(string Node, string Digest, string By, DateTimeOffset Given)
 {
-    /// <summary>Long enough for a repair in progress to end, and short enough that the operator is still there.</summary>
+    /// <summary>
+    /// How long an approval is valid: long enough for a running repair to finish, and short enough that the operator is still present.
+    /// </summary>
     public static TimeSpan Life { get; } = TimeSpan.FromHours(1);
 
     /// <summary>Set before the daemon's first change, so that a run which fails or is killed needs a new approval.</summary>
     public bool IsUsed { get; init; }
 
-    /// <summary>In both directions, because the operator's clock may be ahead of the daemon's.</summary>
+    /// <summary>
+    /// True if the approval has expired. A time in the future expires too, because the operator's clock may be ahead of the daemon's.
+    /// </summary>
     internal bool HasExpired(DateTimeOffset now) => (now - Given).Duration() >= Life;
 
     internal bool Allows(ReinstallRequest request, DateTimeOffset now) =>

@@ -3,12 +3,17 @@ using System.ComponentModel;
 namespace Slipway.Core.Cilium;
 
 /// <summary>Changes of a release's objects that were made outside helm.</summary>
-/// <param name="Edits">From helm's version to the live one; the document is the object. Secrets are masked.</param>
+/// <param name="Edits">
+/// The differences from Helm's manifest to the live objects, with secrets masked. Each change's document is the object.
+/// </param>
 /// <param name="Gap">Why an object could not be compared; null when all were.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReleaseDrift(IReadOnlyList<ConfigChange> Edits, IReadOnlyList<ManifestId> Deleted, string? Gap)
 {
-    /// <summary>An annotation of a live object; "true" accepts all its edits. Not for cilium-config, which switches policies.</summary>
+    /// <summary>
+    /// The annotation that, set to "true" on a live object, accepts all its edits. It does not apply to cilium-config, which controls
+    /// policy enforcement.
+    /// </summary>
     public const string IgnoreEdits = "slipway.dev/ignore-edits";
 
     public const string Remedy =
@@ -17,7 +22,7 @@ public sealed record ReleaseDrift(IReadOnlyList<ConfigChange> Edits, IReadOnlyLi
 
     public static ReleaseDrift None { get; } = new([], [], null);
 
-    /// <summary>True when a key of cilium-config was edited that can end a lockout.</summary>
+    /// <summary>True if a cilium-config key that controls policy enforcement was edited, as is done to end a lockout.</summary>
     public bool TouchesEnforcement =>
         Edits.Any(edit => edit.Path is "data.enable-policy" or "data.policy-audit-mode" or "data.enable-host-firewall");
 }

@@ -1,10 +1,10 @@
 namespace Slipway.Core.Cilium;
 
-/// <summary>The tool that manages a running Cilium in Slipway's place.</summary>
+/// <summary>The tool that manages a running Cilium instead of Slipway.</summary>
 /// <param name="Mark">The key of its label or annotation on the DaemonSet; null when only the spec names the owner.</param>
 internal sealed record ReleaseOwner(CiliumOwner Tool, string? Mark = null, bool IsAnnotation = false)
 {
-    /// <summary>For a sentence.</summary>
+    /// <summary>The tool's name for use in messages.</summary>
     public string Name =>
         Tool switch
         {

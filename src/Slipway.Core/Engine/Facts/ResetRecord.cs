@@ -3,8 +3,10 @@ using System.ComponentModel;
 namespace Slipway.Core.Leaving;
 
 /// <summary>A machine that Slipway has reset.</summary>
-/// <param name="Fingerprint">The spec's old fingerprint: no machine shows it any more. Null when the spec had none.</param>
-/// <param name="Wiped">When the machine was seen to be blank; null before that, and once it is a node again.</param>
+/// <param name="Fingerprint">
+/// The fingerprint in the spec before the reset, which no machine has any more; null if the spec had none.
+/// </param>
+/// <param name="Wiped">When the machine was seen to be blank; null before that, and after it has rejoined as a node.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResetRecord(string? Fingerprint, DateTimeOffset? Wiped)
 {

@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>The specs that were applied to a cluster last, oldest first. Each checkout compares its own spec with them.</summary>
+/// <summary>The specs most recently applied to a cluster, oldest first. Each checkout compares its own spec with them.</summary>
 internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
 {
     private const int MaxRevisions = 20;
@@ -12,8 +12,8 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
     public static SpecHistory Empty { get; } = new([]);
 
     /// <summary>Records that a run has applied a spec, or has found it applied.</summary>
-    /// <param name="revision">Names the run's own checkout.</param>
-    /// <param name="changesCluster">A run without changes cannot show that its spec is newer than the last one.</param>
+    /// <param name="revision">The applied revision, with the run's own checkout.</param>
+    /// <param name="changesCluster">False for a run without changes, which does not show that its spec is newer than the last one.</param>
     public SpecHistory With(SpecRevision revision, bool changesCluster)
     {
         if (Revisions is [.., var last] && last.Checksum == revision.Checksum)
@@ -25,7 +25,7 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
         return changesCluster || Revisions.Count == 0 ? new([.. Revisions.TakeLast(MaxRevisions - 1), revision]) : this;
     }
 
-    /// <summary>True if the spec was applied, and another one after it.</summary>
+    /// <summary>True if the spec was applied and later replaced by another spec.</summary>
     public bool IsSuperseded(string checksum) =>
         Revisions is [.., var last] && last.Checksum != checksum && Revisions.Any(revision => revision.Checksum == checksum);
 
@@ -57,6 +57,6 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
     }
 }
 
-/// <param name="By">user@machine of the first run.</param>
+/// <param name="By">Who first applied the spec, as user@machine.</param>
 /// <param name="Checkouts">The state directories from which it was run, each with the name of its machine.</param>
 internal sealed record SpecRevision(string Checksum, string By, DateTimeOffset Time, IReadOnlyList<string> Checkouts);

@@ -5,14 +5,14 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// A node's last upgrade. Talos tells neither what its other boot entry holds nor that an image waits for the next boot, so this is written
-/// on the Node before the installer is called. Every checkout and the daemon read it there. It holds nothing secret.
+/// Records a node's last upgrade. Talos reports neither the content of the other boot entry nor a pending image, so this annotation is
+/// written to the Node before the installer is called. Every checkout and the daemon read it there. It contains no secrets.
 /// </summary>
 internal sealed record UpgradeMark
 {
     public const string Annotation = "slipway.dev/upgrade";
 
-    /// <summary>Grows with each write. The state folder has a copy, which is ahead when Kubernetes did not answer.</summary>
+    /// <summary>Increases with each write. The state folder has a copy, which is newer if Kubernetes was unreachable.</summary>
     public int Revision { get; init; }
 
     /// <summary>The machine's UUID: a Node may outlive its machine.</summary>
@@ -24,32 +24,32 @@ internal sealed record UpgradeMark
     /// <summary>The digest of the archive that 'up' built and sent. It identifies that file if the spec later names it.</summary>
     public string? Digest { get; init; }
 
-    /// <summary>Checksum of the kernel arguments that the installer takes from the config; null where it takes none.</summary>
+    /// <summary>The checksum of the kernel arguments that the installer reads from the config; null if it reads none.</summary>
     public string? Arguments { get; init; }
 
-    /// <summary>The version that the image should bring.</summary>
+    /// <summary>The Talos version that the image should install.</summary>
     public required string Talos { get; init; }
 
-    /// <summary>The extensions that the image should bring or keep.</summary>
+    /// <summary>The extensions that the node should have after the upgrade.</summary>
     public IReadOnlyList<string> Extensions
     {
         get => field ?? [];
         init;
     }
 
-    /// <summary>True when the image has another version or schematic than the former system.</summary>
+    /// <summary>True if the image has a different version or schematic than the previous system.</summary>
     public bool IsDistinct { get; init; }
 
     /// <summary>The boot in which the installer was called.</summary>
     public string? BootId { get; init; }
 
-    /// <summary>False until the node has answered the call.</summary>
+    /// <summary>False until the node has responded to the installer call.</summary>
     public bool IsWritten { get; init; }
 
-    /// <summary>The system that ran before: the way back.</summary>
+    /// <summary>The system that ran before the upgrade, which is the rollback target.</summary>
     public required BootedSystem Former { get; init; }
 
-    /// <summary>Null until a run has seen the image boot.</summary>
+    /// <summary>The upgraded system; null until a run has seen the image boot.</summary>
     public BootedSystem? New { get; init; }
 
     /// <inheritdoc cref="UpgradeRecord.LacksArguments"/>
@@ -58,10 +58,12 @@ internal sealed record UpgradeMark
     /// <summary>True while a node that was ready before the upgrade has not been seen ready with the new system.</summary>
     public bool AwaitsReady { get; init; }
 
-    /// <summary>True once Slipway has seen the node boot the former system again by default, as after 'rollback --boot'.</summary>
+    /// <summary>True once Slipway has seen the node boot the previous system by default again, as after 'rollback --boot'.</summary>
     public bool IsLeft { get; init; }
 
-    /// <summary>Null when the mark is about another machine, or somebody has installed a third system since.</summary>
+    /// <summary>
+    /// Determines how far the upgrade got; null if the mark is for another machine, or if a third system has been installed since.
+    /// </summary>
     public UpgradeProgress? FindProgress(NodeObservation seen)
     {
         if (seen is not { Talos: not null, Boot: not null } || seen.Uuid != Machine)
@@ -86,12 +88,15 @@ internal sealed record UpgradeMark
     }
 
     /// <summary>
-    /// True for an unfinished upgrade that began on the system which the other one installed. It is the newer mark even if its revision is
-    /// lower, because an etcd restore sets the Node's revision back.
+    /// True if this upgrade is unfinished and started from the system that <paramref name="other"/> installed. This mark is then newer even
+    /// with a lower revision, because an etcd restore rolls back the Node's revision.
     /// </summary>
     public bool Follows(UpgradeMark other) => New is null && other.New == Former && other.Image != Image;
 
-    /// <summary>The entry counts last, because Talos guesses it after a kexec. Up to 1.11 a version has one name for all.</summary>
+    /// <summary>
+    /// Distinguishes two systems that look identical by their boot entry. This is the last resort, because Talos guesses the entry after a
+    /// kexec. Up to 1.11, all entries of one version have the same name.
+    /// </summary>
     private UpgradeProgress? TellApart(BootedSystem running)
     {
         if (running.Entry is not null && Former.Entry is not null && ReleaseVersion.Parse(Talos).IsAtLeast(1, 12))
@@ -117,20 +122,20 @@ internal enum UpgradeProgress
     /// <summary>The installer never ran, its image did not boot, or the node was rolled back.</summary>
     RunsFormer,
 
-    /// <summary>The installer's answer was lost, and the node tells nothing in which the two systems differ.</summary>
+    /// <summary>The installer's response was lost, and the node reports nothing that distinguishes the two systems.</summary>
     Unknown,
 }
 
-/// <summary>One of the two systems on a node's disk, as the node showed it while it ran.</summary>
+/// <summary>One of the two systems on a node's disk, as the node reported it while that system ran.</summary>
 /// <param name="Content">Checksum of its schematic, extensions and kernel arguments.</param>
 internal sealed record BootedSystem(string Talos, string Content, string? Entry = null)
 {
-    /// <summary>It booted without something that it was installed for.</summary>
+    /// <summary>True if the system booted without something that it was installed to provide.</summary>
     public bool HasFailed { get; init; }
 
     public static BootedSystem From(NodeObservation seen)
     {
-        // A boot loader adds the names of its files, and a kexec does not.
+        // Ignore the file names that a boot loader adds, because a kexec omits them.
         var arguments = (seen.Boot?.Cmdline ?? "")
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Where(argument => argument.Split('=')[0] is not ("BOOT_IMAGE" or "initrd"))
@@ -149,7 +154,7 @@ internal sealed record BootedSystem(string Talos, string Content, string? Entry 
     public bool LooksLike(BootedSystem other) => Talos == other.Talos && Content == other.Content;
 }
 
-/// <summary>A mark, read against what its node runs now.</summary>
+/// <summary>An upgrade mark, evaluated against the system that its node currently runs.</summary>
 internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, NodeObservation Seen)
 {
     /// <summary>True if the running system was installed by an upgrade that failed.</summary>
@@ -168,13 +173,19 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
         }
     }
 
-    /// <summary>The image was written, and the node came back without it.</summary>
+    /// <summary>True if the image was written, but the node booted the previous system.</summary>
     public bool HasFallenBack => Progress == UpgradeProgress.RunsFormer && Mark is { IsWritten: true, New: null };
 
-    /// <summary>The node runs the previous system, and nobody has seen how it got there. Its other entry may be half written.</summary>
+    /// <summary>
+    /// True if the node runs the previous system, and neither a boot of the new image nor a rollback was observed. Its other boot entry may
+    /// be half written.
+    /// </summary>
     public bool HasNeverBooted => Progress == UpgradeProgress.RunsFormer && Mark is { New: null, IsLeft: false };
 
-    /// <summary>After a choice in the boot menu, the new image is still the default. A node with GRUB does not report that.</summary>
+    /// <summary>
+    /// True if the new image may still be the default entry, as after a choice in the boot menu. A node with GRUB does not report its
+    /// default entry.
+    /// </summary>
     public bool HasUnknownDefault => HasNeverBooted && Seen.Boot?.DefaultEntry is null;
 
     public UpgradeRecord Record =>
@@ -191,7 +202,7 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
 
     private List<string> LostExtensions => [.. Mark.Extensions.Except(Seen.Boot!.Extensions.Select(extension => extension.Name))];
 
-    /// <summary>Null when neither the Node nor the state folder has a mark that fits the machine.</summary>
+    /// <summary>Finds the node's last upgrade; null if neither the Node nor the state folder has a mark that matches the machine.</summary>
     public static LastUpgrade? Find(NodeObservation? seen, LocalObservation local)
     {
         if (seen is null)

@@ -2,5 +2,5 @@ namespace Slipway.Core.Observing;
 
 /// <summary>Where a deployed validator listens. It keeps its arguments until it restarts, whatever the spec says by then.</summary>
 /// <param name="Peers">The UDP ports at which other validators reach it.</param>
-/// <param name="OpenRpc">The RPC's port if it listens to other machines. One that is announced to everybody does not count.</param>
+/// <param name="OpenRpc">The RPC port if it listens on more than loopback. An RPC that is announced publicly does not count.</param>
 internal sealed record ValidatorPorts(string Node, IReadOnlyList<PortRange> Peers, int? OpenRpc);

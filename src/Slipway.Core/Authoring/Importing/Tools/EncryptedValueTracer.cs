@@ -33,7 +33,7 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
 
     private ImportedSpec CreateResult(ToolConversion conversion)
     {
-        // The spec and the notes refer to patches by path, so the names of the encrypted patches are settled first.
+        // The spec and the notes refer to patches by path, so determine the names of the encrypted patches first.
         var renamed = conversion with { Marks = FindNameMarks(conversion) };
 
         // The notes are written into the spec too, so they come from a run that masks every value that the spec does not show.
@@ -42,7 +42,7 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
         return imported with { Notes = [.. masked.Notes, .. DescribeShownValues()], LeftOut = masked.LeftOut };
     }
 
-    /// <summary>Gives each file that must be encrypted the inner extension of its source, such as .sops for talenv.sops.yaml.</summary>
+    /// <summary>Maps each file that must be encrypted to the inner extension of its source, such as .sops for talenv.sops.yaml.</summary>
     private Dictionary<string, string> FindNameMarks(ToolConversion conversion)
     {
         var sources = TraceFiles(conversion).EncryptedSources;

@@ -2,21 +2,21 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>A mapping of another tool's file that remembers which of its keys were taken over.</summary>
+/// <summary>A YAML mapping from another tool's file that tracks which of its keys were imported.</summary>
 internal sealed class ForeignMap(YamlMappingNode? map, string path)
 {
     private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
 
     public string Path { get; } = path;
 
-    /// <summary>Null when the key is not there, or has no value.</summary>
+    /// <summary>Marks the key as imported and returns its value; null if the key is missing or has no value.</summary>
     public YamlNode? TakeOver(string key)
     {
         _taken.Add(key);
         return map?.Find(key) is { } value && !value.IsNil() ? value : null;
     }
 
-    /// <summary>For keys that change no machine.</summary>
+    /// <summary>Marks keys as handled without importing them, for keys that do not affect any machine.</summary>
     public void Ignore(params string[] keys) => _taken.UnionWith(keys);
 
     public string? Text(string key) => TakeOver(key).Text() is { Length: > 0 } text ? text : null;
@@ -32,7 +32,7 @@ internal sealed class ForeignMap(YamlMappingNode? map, string path)
 
     public ForeignMap Map(string key) => new(TakeOver(key) as YamlMappingNode, $"{Path}{key}.");
 
-    /// <summary>Keys with a value that nobody asked for.</summary>
+    /// <summary>The keys that have a value but were neither imported nor ignored.</summary>
     public IEnumerable<string> Left =>
         map is null
             ? []

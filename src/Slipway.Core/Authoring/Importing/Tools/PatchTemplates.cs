@@ -10,13 +10,13 @@ namespace Slipway.Core.Importing.Tools;
 
 /// <summary>The origin of a patch that an import has filled in.</summary>
 /// <param name="Source">The tool's file.</param>
-/// <param name="Text">That file with references in Slipway's form, <c>${name}</c>.</param>
+/// <param name="Text">The file's text, with variable references in Slipway's form, <c>${name}</c>.</param>
 internal sealed record PatchTemplate(string Source, string Text)
 {
     /// <summary>True if the tool's file already has this text, so that the spec can name that file.</summary>
     public bool IsInPlace { get; init; }
 
-    /// <summary>The values of this copy that come from the tool's own file, for all nodes.</summary>
+    /// <summary>The variable values that come from the tool's own file and apply to all nodes.</summary>
     public Dictionary<string, string> SharedValues { get; init; } = [];
 
     /// <summary>The values that may differ between nodes.</summary>
@@ -92,7 +92,7 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
     private static string Keep(PatchTemplate template, ImportOutput output) =>
         template.IsInPlace ? template.Source : output.Keep(ToolDraft.Stem(template.Source), template.Text);
 
-    /// <summary>A file that Slipway could not read as it is defines nothing here.</summary>
+    /// <summary>Reads the variable files, skipping any that Slipway cannot parse unchanged.</summary>
     private static IEnumerable<(string Path, IReadOnlyDictionary<string, Variable> Variables)> ReadFiles(ImportedSpec imported)
     {
         foreach (var file in imported.VariableFiles)
@@ -137,7 +137,10 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
     private Dictionary<string, Variable> ToVariables(Dictionary<string, string> values) =>
         values.ToDictionary(value => value.Key, value => ToVariable(value.Key, value.Value));
 
-    /// <summary>The tool inserts text before it parses a patch, so an unquoted whole value can become a number or a boolean.</summary>
+    /// <summary>
+    /// Converts text to a variable. The tool substitutes text before it parses a patch, so an unquoted whole value can become a number or a
+    /// boolean.
+    /// </summary>
     private Variable ToVariable(string name, string text)
     {
         var scalars = _copies.Values.DistinctBy(template => template.Source).SelectMany(template => Parse(template.Text));
@@ -182,7 +185,9 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         }
     }
 
-    /// <summary>Moves patches from the start of the nodes' lists to their group, as far as all nodes of that group agree.</summary>
+    /// <summary>
+    /// Moves patches from the start of the nodes' lists to their group, for as long as all nodes of the group start with the same patch.
+    /// </summary>
     /// <returns>True if a node still lists a patch of a group.</returns>
     private bool MoveSharedPatches(Dictionary<string, string> groups)
     {
@@ -192,7 +197,7 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         Move("worker", [.. Nodes.Where(node => node.Find("role").Text() == "worker")]);
         _spec.Put("patches", shared.Children.Count > 0 ? shared : null);
 
-        // The long list goes last.
+        // Move the long node list to the end of the file.
         var nodes = _spec.Find("nodes");
         _spec.Put("nodes", null);
         _spec.Put("nodes", nodes);

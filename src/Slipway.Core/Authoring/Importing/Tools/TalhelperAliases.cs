@@ -19,8 +19,8 @@ internal static class TalhelperAliases
         ("pciID", "link.pciid"),
     ];
 
-    /// <summary>Puts an alias in the place of each deviceSelector in machine.network.interfaces.</summary>
-    /// <returns>The documents that define these aliases, and those of the members of bonds.</returns>
+    /// <summary>Replaces each deviceSelector in machine.network.interfaces with an alias.</summary>
+    /// <returns>The documents that define these aliases and the aliases of bond members.</returns>
     public static List<YamlMappingNode> Assign(IReadOnlyList<YamlMappingNode> links)
     {
         var taken = links.Select(link => link.Find("interface").TextOrNothing()).ToHashSet();

@@ -6,7 +6,7 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>Turns the settings of a node in talconfig.yaml into documents of a machine config.</summary>
 internal static class TalhelperConfig
 {
-    /// <summary>Settings of a node that stand in its machine config under the same form.</summary>
+    /// <summary>The node settings that are copied unchanged into the machine config, each with its path there.</summary>
     private static readonly (string Key, string[] Place)[] s_config =
     [
         ("machineDisks", ["machine", "disks"]),
@@ -25,8 +25,8 @@ internal static class TalhelperConfig
     ];
 
     /// <param name="setting">Gives the node's value of a key, or null.</param>
-    /// <param name="hostname">Null when it is the node's name.</param>
-    /// <param name="kernelArguments">Those that belong into the config.</param>
+    /// <param name="hostname">The hostname; null if it equals the node's name.</param>
+    /// <param name="kernelArguments">The kernel arguments that belong in the config.</param>
     public static List<YamlMappingNode> Documents(
         Func<string, YamlNode?> setting,
         string? hostname,
@@ -114,7 +114,7 @@ internal static class TalhelperConfig
     private static YamlMappingNode Document(string kind, YamlMappingNode content) =>
         Tree.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
 
-    /// <summary>The map below a key, which is added when it is not there.</summary>
+    /// <summary>Returns the mapping under a key, and adds it if it is missing.</summary>
     private static YamlMappingNode Section(YamlMappingNode parent, string key)
     {
         var section = parent.Find(key) as YamlMappingNode ?? [];

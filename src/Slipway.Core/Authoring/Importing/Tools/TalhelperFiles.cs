@@ -6,7 +6,9 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>Resolves the values of talconfig.yaml that may name a file as "@path": patches, machine files and inline manifests.</summary>
 internal static class TalhelperFiles
 {
-    /// <summary>Copies a list and puts the content of each named file in (talhelper: pkg/substitute/contentsubst.go).</summary>
+    /// <summary>
+    /// Copies a list and replaces each file reference with the file's content (talhelper: pkg/substitute/contentsubst.go).
+    /// </summary>
     /// <param name="key">The key of the content in each entry.</param>
     public static YamlNode? WithContents(YamlNode? list, string key, ToolDraft draft)
     {
@@ -37,7 +39,10 @@ internal static class TalhelperFiles
         return paths;
     }
 
-    /// <summary>Copies a file that has variables or templates, with their values. <see cref="PatchTemplates"/> may undo that.</summary>
+    /// <summary>
+    /// Returns the path of a patch file. A file with variables or templates is copied with the values filled in;
+    /// <see cref="PatchTemplates"/> may undo that.
+    /// </summary>
     public static string PatchFile(string path, ToolDraft draft)
     {
         var stored = draft.Folder.Read(path) ?? "";
@@ -69,7 +74,10 @@ internal static class TalhelperFiles
 
     public static bool IsTemplate(string? text) => text?.Contains("{{", StringComparison.Ordinal) == true;
 
-    /// <summary>Talos takes a word without blanks for a file, too (pkg/machinery/config/configpatcher/load.go).</summary>
+    /// <summary>
+    /// True if the patch is a file name. Talos also treats text without whitespace as a file name
+    /// (pkg/machinery/config/configpatcher/load.go).
+    /// </summary>
     private static bool NamesFile(string patch) =>
         patch is ['@', ..] || (patch is [not ('[' or '{'), ..] && !patch.AsSpan().ContainsAny(' ', '\n'));
 
@@ -83,7 +91,7 @@ internal static class TalhelperFiles
             )
             : draft.Keep(name, text);
 
-    /// <summary>In the place of a content that cannot be read stands a variable without a value.</summary>
+    /// <summary>Returns a file's content, or an undefined variable as a placeholder if the file cannot be read or decrypted.</summary>
     private static string Content(string path, bool expands, ToolDraft draft)
     {
         var stored = draft.Folder.Read(path);

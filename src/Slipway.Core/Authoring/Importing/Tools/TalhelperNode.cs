@@ -24,7 +24,7 @@ internal sealed class TalhelperNode
         _group = group;
         _draft = draft;
         _hostname = node.Text("hostname") ?? "";
-        // A variable without a value stays, so that the spec is refused with its name.
+        // Keep an undefined variable in the name, so that validating the spec reports that variable.
         _name = draft.MissingVariables(_hostname.Split('.')[0]).Count > 0 ? _hostname : Hostnames.NodeName(_hostname);
         IsControlPlane = node.IsTrue("controlPlane");
         var machine = new ForeignMap(Setting("machineSpec") as YamlMappingNode, $"{node.Path}machineSpec.");
@@ -32,7 +32,7 @@ internal sealed class TalhelperNode
         _platform = machine.Text("mode") ?? "metal";
         var hasDocuments = ToolDraft.IsAtLeast(talos, 12);
         var arguments = machine.IsTrue("useUKI") || hasDocuments ? null : Setting("schematic").FindPath("customization.extraKernelArgs");
-        // They choose the image to boot from, not the installer.
+        // These keys select the boot image, not the installer.
         machine.Ignore("arch", "bootMethod", "imageSuffix");
         draft.LeaveOutRest(machine);
         var hostname = _hostname == _name || node.IsTrue("ignoreHostname") ? null : _hostname;
@@ -55,15 +55,15 @@ internal sealed class TalhelperNode
 
     public bool SecureBoot { get; }
 
-    /// <summary>True when the patches of its group and of the cluster are not all that it gets.</summary>
+    /// <summary>True if the node's patches differ from those of its group and the cluster.</summary>
     public bool HasOwnPatches => _settings.Count + _patches.Count + _manifests.Count > 0 || _dropsGroupPatches;
 
     /// <summary>Paths in the order in which talhelper applies them (pkg/generate/config.go).</summary>
     public List<string> Patches(IEnumerable<string> group, IEnumerable<string> global) =>
         [.. _settings, .. _dropsGroupPatches ? [] : group, .. _patches, .. global, .. _manifests];
 
-    /// <summary>One node of the spec for each machine of the entry.</summary>
-    /// <param name="allSecureBoot">The spec sets talos.secureBoot.</param>
+    /// <summary>Returns one spec node for each machine of the entry.</summary>
+    /// <param name="allSecureBoot">True if the spec sets talos.secureBoot.</param>
     /// <param name="shared">The patches that the spec lists for all nodes and for the roles.</param>
     public List<YamlMappingNode> ToNodes(string talos, string factory, bool allSecureBoot, YamlNode? shared, IReadOnlyList<string> patches)
     {
@@ -93,7 +93,7 @@ internal sealed class TalhelperNode
                 )
             )
             .ToList();
-        // Marks of talhelper's own work: nothing is lost without them.
+        // These keys only control how talhelper itself works, so ignoring them loses nothing.
         _node.Ignore("noSchematicValidate", "filenameTmpl", "imageSchematic");
         _group.Ignore("noSchematicValidate", "filenameTmpl", "imageSchematic");
         _draft.LeaveOutRest(_node);
@@ -116,13 +116,15 @@ internal sealed class TalhelperNode
         };
     }
 
-    /// <summary>Null unless both values are lists.</summary>
+    /// <summary>Concatenates two lists; null unless both values are lists.</summary>
     private static YamlSequenceNode? ConcatLists(YamlNode? own, YamlNode? shared) =>
         own is YamlSequenceNode first && shared is YamlSequenceNode more ? Tree.List([.. first, .. more]) : null;
 
     private static bool IsZero(YamlNode? value) => value.IsNil() || value.Text() is "" or "false" or "False" or "FALSE";
 
-    /// <summary>Numbers and booleans become text, as they do for talhelper.</summary>
+    /// <summary>
+    /// Copies the entries that are not templates, and reports the others. Numbers and booleans become strings, as in talhelper.
+    /// </summary>
     private YamlMappingNode? WithoutTemplates(string key, YamlMappingNode? map)
     {
         var entries = (map ?? [])
@@ -136,7 +138,9 @@ internal sealed class TalhelperNode
         return Tree.Section(entries[false].Select(entry => (entry.Key, (YamlNode?)Tree.Text(entry.Value))));
     }
 
-    /// <summary>With ignoreHostname each address is another machine; without it they all belong to one.</summary>
+    /// <summary>
+    /// Lists the entry's machines. With ignoreHostname, each address is a separate machine; otherwise all addresses belong to one machine.
+    /// </summary>
     private List<(string Name, string Address)> Machines()
     {
         var addresses = (_node.Text("ipAddress") ?? _hostname).Split(',', StringSplitOptions.TrimEntries);
@@ -162,7 +166,9 @@ internal sealed class TalhelperNode
         return machines;
     }
 
-    /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
+    /// <summary>
+    /// Returns the node's image. It has no installer if the spec's default fits, or if the schematic cannot be imported, which adds a note.
+    /// </summary>
     private ImportedImage Image(string talos, string factory, bool allSecureBoot)
     {
         var image = Setting("talosImageURL").Text();

@@ -58,8 +58,8 @@ internal static class TalhelperSpec
         );
 
     /// <summary>
-    /// Keeps talhelper's order: settings, then the patches of the group, of the node, and the global ones last. A spec applies all, role,
-    /// node. So shared patches move down to the roles or the nodes when something there must come before them.
+    /// Places the patches so that talhelper's order is kept: settings, group patches, node patches, global patches. A spec applies patches
+    /// in the order all, role, node, so a shared patch moves down to the roles or nodes if a patch there must precede it.
     /// </summary>
     private static (YamlMappingNode? Shared, Func<TalhelperNode, List<string>> OfNode) PlacePatches(
         ForeignMap root,
@@ -99,7 +99,10 @@ internal static class TalhelperSpec
             ToolDraft.Patches([("all", all), ("controlPlane", controlPlane), ("worker", worker)]);
     }
 
-    /// <summary>From 1.14 on, Talos refuses the old form of a setting beside the document that has it now.</summary>
+    /// <summary>
+    /// Converts the control plane settings. Talos 1.14 and later reject the v1alpha1 form of a setting together with the document that
+    /// replaces it.
+    /// </summary>
     private static List<YamlMappingNode> ControlPlaneSettings(ForeignMap root, string talos, ToolDraft draft)
     {
         var schedules = root.IsTrue("allowSchedulingOnMasters") | root.IsTrue("allowSchedulingOnControlPlanes");

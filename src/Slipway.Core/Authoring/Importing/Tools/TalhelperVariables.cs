@@ -17,7 +17,7 @@ internal sealed partial class TalhelperVariables
     private readonly IReadOnlyDictionary<string, string?> _substitutes;
     private readonly ToolDraft _draft;
 
-    /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
+    /// <param name="substitutes">Values to use instead of encrypted variables; null leaves a variable undefined.</param>
     public TalhelperVariables(ToolDraft draft, IReadOnlyDictionary<string, string?> substitutes)
     {
         _draft = draft;
@@ -46,7 +46,7 @@ internal sealed partial class TalhelperVariables
                     draft.Output.Note($"{file}: the value of {name} is imported literally; talhelper may have expanded a variable in it");
                 }
 
-                // Also without the key: under 'sops exec-env' the value comes from the environment.
+                // Track the variable even without the decryption key: under 'sops exec-env', its value comes from the environment.
                 if (!plain.Contains(name))
                 {
                     _encrypted[name] = file;
@@ -57,20 +57,23 @@ internal sealed partial class TalhelperVariables
         }
     }
 
-    /// <summary>The encrypted variables whose values were put in, each with its file.</summary>
+    /// <summary>The encrypted variables whose values were substituted, each with its file.</summary>
     public Dictionary<string, string> UsedEncrypted { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Tells whether the environment has the variable with the value of its file, as under 'sops exec-env'.</summary>
+    /// <summary>True if the environment has the variable with the same value as its file, as under 'sops exec-env'.</summary>
     public bool IsExported(string name) => _draft.Folder.Variable(name) is { } value && _values.GetValueOrDefault(name, value) == value;
 
     /// <summary>True for a variable that was used and has no value.</summary>
     public bool Lacks(string name) => _missing.Contains(name);
 
-    /// <summary>A variable without a value stays as it is, with a note.</summary>
-    /// <param name="encryptedFile">The text's file, if that is in SOPS. A variable there may really be part of a password.</param>
+    /// <summary>Substitutes the variables in a text. An undefined variable is left unchanged and reported in a note.</summary>
+    /// <param name="encryptedFile">
+    /// The text's file, if it is encrypted with SOPS. Notes then omit variable names, because an apparent variable may be part of a
+    /// password.
+    /// </param>
     public string Expand(string text, string? encryptedFile = null) => Pattern().Replace(text, found => Replacement(found, encryptedFile));
 
-    /// <summary>Returns the content of an encrypted file as the value of a variable, so that it is traced like one.</summary>
+    /// <summary>Inserts the content of an encrypted file through a variable, so that it is traced like other encrypted values.</summary>
     public string InsertEncrypted(string name, string content, string file)
     {
         _values[name] = content;
@@ -94,7 +97,7 @@ internal sealed partial class TalhelperVariables
 
     private string Replacement(Match found, string? encryptedFile)
     {
-        // Talos' own directive needs no escape here.
+        // Leave comments and Talos' $patch directive unchanged; the directive needs no escaping here.
         if (!found.Value.StartsWith('$') || found.Value == "$patch")
         {
             return found.Value;
@@ -134,7 +137,9 @@ internal sealed partial class TalhelperVariables
         return found.Value;
     }
 
-    /// <summary>A line of comment, an escaped $, or a variable; the last form is for operators that are not known here.</summary>
+    /// <summary>
+    /// Matches a comment line, an escaped $, or a variable. The last alternative matches variables with unsupported operators.
+    /// </summary>
     [GeneratedRegex(
         @"^[ \t]*#.*$|\$\$|\$(?<name>\w+)|\$\{(?<name>\w+)(?::?[-=](?<default>[^}$]*))?\}|\$\{[^}]*\}",
         RegexOptions.CultureInvariant | RegexOptions.Multiline

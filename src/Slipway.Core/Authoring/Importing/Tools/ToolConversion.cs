@@ -8,7 +8,7 @@ namespace Slipway.Core.Importing.Tools;
 /// Converts a talhelper or topf file to a spec. The result may have decrypted values anywhere, so import through
 /// <see cref="EncryptedValueTracer"/>.
 /// </summary>
-/// <param name="FileName">The name that findings carry.</param>
+/// <param name="FileName">The file name to show in findings.</param>
 internal sealed record ToolConversion(string FileName, string Text, IToolFolder Folder, SopsReader? Sops)
 {
     /// <summary>False leaves the interfaces and the component images in their patches.</summary>
@@ -17,7 +17,7 @@ internal sealed record ToolConversion(string FileName, string Text, IToolFolder 
     /// <inheritdoc cref="ImportOutput.Marks"/>
     public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
 
-    /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
+    /// <param name="substitutes">Values to use instead of encrypted variables; null leaves a variable undefined.</param>
     public (ImportedSpec Spec, TalhelperVariables? Variables) Run(Dictionary<string, string?> substitutes)
     {
         var root = Load(Text);

@@ -11,12 +11,12 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>The parts of an import that talhelper and topf have in common.</summary>
 internal sealed class ToolDraft
 {
-    /// <summary>The default of talhelper's last release.</summary>
+    /// <summary>The default Talos version in talhelper's last release.</summary>
     private const string AssumedTalos = "v1.13.9";
 
     private readonly SopsReader? _sops;
 
-    /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
+    /// <param name="substitutes">Values to use instead of encrypted variables; null leaves a variable undefined.</param>
     public ToolDraft(
         IToolFolder folder,
         bool hasVariables,
@@ -42,13 +42,13 @@ internal sealed class ToolDraft
 
     public List<string> MissingVariables(string text) => [.. Placeholders.Variables(text).Where(name => Variables?.Lacks(name) == true)];
 
-    /// <summary>Keeps a patch that cannot stay in the tool's files.</summary>
-    /// <returns>Its path.</returns>
+    /// <summary>Adds a patch to the output, for content that cannot stay in the tool's files.</summary>
+    /// <returns>The patch's path.</returns>
     public string Keep(string name, string text) => Output.Keep(name, MarkMissingVariables(text));
 
     public string Keep(string name, IEnumerable<YamlMappingNode> documents) => Keep(name, Join(documents));
 
-    /// <summary>Replaces the content of a kept patch, or deletes the patch if there are no documents.</summary>
+    /// <summary>Replaces the content of a patch in the output, or deletes the patch if there are no documents.</summary>
     public void Rewrite(string path, List<YamlMappingNode> documents)
     {
         if (documents.Count == 0)
@@ -86,7 +86,7 @@ internal sealed class ToolDraft
         }
     }
 
-    /// <summary>Names the secrets that SOPS has left plain in one of the tool's files.</summary>
+    /// <summary>Adds a note about secrets that SOPS left unencrypted in one of the tool's files.</summary>
     public void NoteLeftPlain(string path)
     {
         if (PlainSecrets.FindLeftBySops(path, Folder.Read(path) ?? "") is { } finding)
@@ -95,7 +95,7 @@ internal sealed class ToolDraft
         }
     }
 
-    /// <summary>Puts a placeholder in the place of a patch that Talos would get without its secrets.</summary>
+    /// <summary>Writes a placeholder instead of a patch whose secrets cannot be resolved.</summary>
     public string KeepEncrypted(string path) =>
         Output.KeepUnfinished(
             $"{Stem(path)}-decrypted",
@@ -103,11 +103,13 @@ internal sealed class ToolDraft
             "write its values here, and encrypt this file with sops"
         );
 
-    /// <summary>The documents of a patch, whether it stays in the tool's folder or is kept here.</summary>
+    /// <summary>Returns the documents of a patch from the import's output or the tool's folder.</summary>
     public IEnumerable<YamlMappingNode> Documents(string path) =>
         MachineConfigText.Roots(path, Read(path), new List<Diagnostic>()).OfType<YamlMappingNode>();
 
-    /// <summary>Reads a patch for the settings that the spec repeats. An encrypted one gives none, because the spec is plain.</summary>
+    /// <summary>
+    /// Reads a patch so that its settings can be copied into the spec. An encrypted patch reads as empty, because the spec is plain text.
+    /// </summary>
     public string Read(string path)
     {
         var text = Output.Files.GetValueOrDefault(path)?.Reveal() ?? Folder.Read(path) ?? "";
@@ -141,20 +143,25 @@ internal sealed class ToolDraft
         return null;
     }
 
-    /// <summary>For a file without one: each release of talhelper and topf then has its own.</summary>
+    /// <summary>
+    /// Returns the Talos version for a file that sets none, and adds a note. The real default differs between releases of talhelper and
+    /// topf.
+    /// </summary>
     public string AssumeTalos()
     {
         Output.Note($"the file sets no Talos version, so talos.version is {AssumedTalos}: write the version that the nodes run");
         return AssumedTalos;
     }
 
-    /// <summary>Null, with a note, when the schematic has parts whose id only the image factory can compute.</summary>
+    /// <summary>
+    /// Reads a schematic. Returns null and adds a note if it has parts for which only the image factory can compute the ID.
+    /// </summary>
     public Schematic? ReadSchematic(string node, YamlMappingNode? given)
     {
         var schematic = new ForeignMap(given, "schematic.");
         var custom = schematic.Map("customization");
         var extensions = custom.Map("systemExtensions");
-        // Not sorted: the nodes run the id of the order that was written.
+        // Do not sort: the schematic ID that the nodes run depends on the original order.
         var made = new Schematic { KernelArguments = custom.Texts("extraKernelArgs"), Extensions = extensions.Texts("officialExtensions") };
         var rest = custom.Left.Concat(extensions.Left).Concat(schematic.Left).ToList();
         if (rest.Count == 0)
@@ -177,7 +184,7 @@ internal sealed class ToolDraft
         return null;
     }
 
-    /// <summary>A patch that keeps a cluster's name which the spec cannot have; none for other names.</summary>
+    /// <summary>Returns a patch that preserves a cluster name that is invalid in a spec; empty for a valid name.</summary>
     public List<string> KeepClusterName(string? name, string? endpoint, string talos)
     {
         if (name is null || name == SpecTree.ClusterName(name))

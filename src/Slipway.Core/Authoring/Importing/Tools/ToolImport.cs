@@ -4,13 +4,13 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>Makes a spec of the file of another tool: talhelper's talconfig.yaml or topf's topf.yaml.</summary>
+/// <summary>Creates a spec from another tool's file: talhelper's talconfig.yaml or topf's topf.yaml.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ToolImport
 {
-    /// <param name="file">The name that findings carry.</param>
-    /// <param name="folder">Files beside it.</param>
-    /// <exception cref="BadInputException">The file is neither of the two.</exception>
+    /// <param name="file">The file name to show in findings.</param>
+    /// <param name="folder">The folder that contains the file.</param>
+    /// <exception cref="BadInputException">The file is neither a talhelper nor a topf config.</exception>
     public static ImportedSpec Create(string file, string text, IToolFolder folder) => Create(file, text, folder, sops: null);
 
     /// <summary>Imports so that no encrypted value is written in plain text.</summary>
@@ -35,7 +35,7 @@ public interface IToolFolder
     /// <summary>Paths of the YAML files in a folder and those below, relative to the tool's file, in ordinal order.</summary>
     IReadOnlyList<string> Files(string folder);
 
-    /// <summary>Null when there is no such file, or it cannot be read.</summary>
+    /// <summary>Reads a file; null if it does not exist or cannot be read.</summary>
     string? Read(string path);
 
     /// <summary>A variable of the environment in which the tool would run; null when it is not set.</summary>

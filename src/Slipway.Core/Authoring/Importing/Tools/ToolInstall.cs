@@ -11,14 +11,14 @@ internal static class ToolInstall
     private const string Match = "provisioning.diskSelector.match";
     private const string Old = "machine.install";
 
-    /// <summary>The fields of machine.install that keys of the spec stand for.</summary>
+    /// <summary>The fields of machine.install that have equivalent spec keys.</summary>
     private static readonly string[] s_fields = ["disk", "diskSelector", "image", "wipe"];
 
     /// <summary>Finds the installer of the last patch that names one.</summary>
     public static string? FindImage(IEnumerable<string> patches, ToolDraft draft) =>
         FindLast(patches, draft, "installer.image", "image").Text();
 
-    /// <summary>Writes a node's 'install'. As in Talos, a selector goes before a device.</summary>
+    /// <summary>Writes a node's 'install' key. As in Talos, a disk selector takes precedence over a device.</summary>
     /// <param name="selector">From the tool's own file; a patch overrides it.</param>
     /// <param name="device">From the tool's own file; a patch overrides it.</param>
     public static YamlMappingNode Write(
@@ -65,7 +65,7 @@ internal static class ToolInstall
             }
         }
 
-        // From 1.14 on, Talos refuses all of machine.install beside the document that Slipway writes.
+        // Talos 1.14 and later reject any machine.install setting together with the UnattendedInstallConfig that Slipway writes.
         var obsolete = patches.Nodes.Where(UsesInstallDocument).SelectMany(patches.GetDocuments).ToList();
         foreach (var node in patches.Nodes)
         {
@@ -99,7 +99,7 @@ internal static class ToolInstall
                     break;
                 case "grubUseUKICmdline" or "bootloader":
                 case "legacyBIOSSupport" when !Scalars.IsTrue(value):
-                    // The document has the same effect.
+                    // UnattendedInstallConfig has the same effect.
                     break;
                 default:
                     output.LeaveOut($"{Old}.{key.KeyText()} cannot be combined with {Kind}, which the spec uses from Talos 1.14 on");

@@ -16,7 +16,7 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
     public static void MoveIntoSpec(YamlMappingNode spec, ToolPatches patches, ImportOutput output)
     {
         var moves = patches.Nodes.Select(node => Find(node, patches)).OfType<ToolInterface>().ToList();
-        // A shared patch can only lose an entry if every node that uses the patch gets the key instead.
+        // An entry can be removed from a shared patch only if every node that uses the patch gets the 'interface' key instead.
         while (moves.FindIndex(IsNeededByAnotherNode) is >= 0 and var index)
         {
             moves.RemoveAt(index);
@@ -53,7 +53,9 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
     private static bool IsInterfaceError(Diagnostic finding) =>
         finding.Severity == Severity.Error && finding.Path.Contains(".interface", StringComparison.Ordinal);
 
-    /// <summary>Returns null if the link is unknown, or if the key would not configure it in the same way.</summary>
+    /// <summary>
+    /// Finds the node's link. Returns null if the link is unknown, or if the 'interface' key would configure it differently.
+    /// </summary>
     private static ToolInterface? Find(YamlMappingNode node, ToolPatches patches)
     {
         var address = node.Find("address").TextOrNothing();
@@ -152,7 +154,9 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
             Entries.Select(entry => (entry.Find("bond") ?? entry).FindPath(key)).LastOrDefault(value => !value.IsNil())?.Copy();
     }
 
-    /// <summary>Finds the IPv4 default route beside an entry's addresses. Other routes and those with options stay in the patch.</summary>
+    /// <summary>
+    /// Finds the IPv4 default route of an entry with static addresses. Other routes, and routes with options, stay in the patch.
+    /// </summary>
     private static YamlMappingNode? FindDefaultRoute(YamlMappingNode entry)
     {
         var routes = entry.Find("addresses") is YamlSequenceNode { Children.Count: > 0 } ? entry.Find("routes").Maps() : [];

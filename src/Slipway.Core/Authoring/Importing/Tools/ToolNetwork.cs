@@ -4,7 +4,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>Writes the network settings that the tools leave to Talos and Cilium, so that none gets Slipway's default.</summary>
+/// <summary>
+/// Writes the network settings that the tools leave to Talos and Cilium explicitly, so that Slipway's defaults do not apply.
+/// </summary>
 internal static class ToolNetwork
 {
     public const int EthernetMtu = 1500;
@@ -13,8 +15,8 @@ internal static class ToolNetwork
     private const string Ipv6Pods = "fc00:db8:10::/56";
     private const string Ipv6Services = "fc00:db8:20::/112";
 
-    /// <summary>Says when the files give the cluster another network plugin or kube-proxy, which a spec switches off.</summary>
-    /// <param name="plugin">The one that the tool's own file names.</param>
+    /// <summary>Reports if the tool's files enable another CNI or kube-proxy, both of which a spec disables.</summary>
+    /// <param name="plugin">The CNI that the tool's own file names.</param>
     public static void ReportPlugins(YamlMappingNode spec, string? plugin, ToolDraft draft)
     {
         var paths = spec.Find("nodes").Maps().SelectMany(node => ToolDraft.PatchesOf(spec, node)).Distinct().ToList();
@@ -47,7 +49,7 @@ internal static class ToolNetwork
             );
         }
 
-        // By a document of Talos 1.14, or by a JSON patch.
+        // True if a Talos 1.14 document or a JSON patch changes the setting.
         bool IsPatched(string kind, string pointer) =>
             documents.Exists(document => document.Find("kind").Text() == kind)
             || paths.Exists(path => draft.Read(path).Contains(pointer, StringComparison.Ordinal));
@@ -74,7 +76,7 @@ internal static class ToolNetwork
         spec.Put("network", network);
         spec.Put("cilium", Tree.Map(("version", ToolVersions.ChooseCilium(spec)), ("masquerade", Tree.Text(cilium.Masquerade))));
         spec.Put("policies", Tree.Map(("enabled", Tree.False), ("audit", Tree.False)));
-        // The long list goes last.
+        // Move the long node list to the end of the file.
         spec.Put("nodes", null);
         spec.Put("nodes", nodes);
         draft.Output.Note(
@@ -84,7 +86,10 @@ internal static class ToolNetwork
         );
     }
 
-    /// <summary>A patch must agree with the spec here, and it won in the tool.</summary>
+    /// <summary>
+    /// Returns the last value that a patch gives a cluster network field. Patches take precedence in the tool, and the spec must agree with
+    /// them.
+    /// </summary>
     private static YamlNode? Patched(List<List<YamlMappingNode>> configs, string field) =>
         configs
             .SelectMany(documents => documents)
@@ -94,7 +99,9 @@ internal static class ToolNetwork
             .LastOrDefault(value => value is YamlScalarNode or YamlSequenceNode && !value.IsNil())
             ?.Copy();
 
-    /// <summary>From the patches alone: a spec with placeholders gives no config that they could be applied to.</summary>
+    /// <summary>
+    /// Reads a node's network from its patches alone, because a spec with placeholders cannot render a config to apply them to.
+    /// </summary>
     public static NodeNetwork ReadNetwork(List<YamlMappingNode> patches, string address)
     {
         var interfaces = Tree.List(patches.SelectMany(patch => patch.FindPath("machine.network.interfaces").Maps()));
@@ -104,7 +111,10 @@ internal static class ToolNetwork
         return NodeNetworkReader.Read([.. documents.OfType<ConfigDocument>()], address);
     }
 
-    /// <summary>Without an MTU, a VLAN has its parent's, a member its bond's or bridge's, and other links Ethernet's.</summary>
+    /// <summary>
+    /// Returns the smallest MTU of a node's links. Without an explicit MTU, a VLAN inherits its parent's, a member inherits its bond's or
+    /// bridge's, and other links use 1500.
+    /// </summary>
     private static int SmallestMtu(YamlMappingNode node, List<YamlMappingNode> patches)
     {
         var address = node.Find("address").TextOrNothing();

@@ -13,7 +13,7 @@ internal sealed class ToolPatches(YamlMappingNode spec, ToolDraft draft)
     /// <summary>Returns the documents of a node's patches, in order, for editing. Nodes that share a patch get the same objects.</summary>
     public List<YamlMappingNode> GetDocuments(YamlMappingNode node) => [.. ToolDraft.PatchesOf(spec, node).SelectMany(Load)];
 
-    /// <summary>True if a patch that cannot be edited, such as an encrypted or a JSON patch, may touch one of these words.</summary>
+    /// <summary>True if a patch that cannot be edited, such as an encrypted or a JSON patch, may contain one of these words.</summary>
     public bool MayHide(YamlMappingNode node, params string[] words) =>
         ToolDraft
             .PatchesOf(spec, node)
@@ -80,7 +80,9 @@ internal sealed class ToolPatches(YamlMappingNode spec, ToolDraft draft)
         return documents;
     }
 
-    /// <summary>An unfinished patch is not edited, because its copy would lose the comment that marks it.</summary>
+    /// <summary>
+    /// Parses a patch for editing. An unfinished patch yields no documents, because an edited copy would lose the comment that marks it.
+    /// </summary>
     private List<YamlMappingNode> Parse(string path) =>
         draft.Read(path).Contains(Placeholders.Disk, StringComparison.Ordinal)
             ? []

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>Makes the keys of an imported spec decide the versions of Kubernetes and Cilium.</summary>
+/// <summary>Makes the keys of an imported spec, rather than its patches, determine the Kubernetes and Cilium versions.</summary>
 internal static class ToolVersions
 {
     private static readonly (KubernetesPart Part, string Repository)[] s_components =

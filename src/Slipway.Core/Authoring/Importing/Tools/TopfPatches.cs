@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing.Tools;
 
 /// <summary>
-/// Finds the patches of topf's folders (topf: pkg/config/patches.go). Plain files stay where they are. Templates are filled in if they
-/// only name values; those with functions or conditions become placeholders.
+/// Finds the patches in topf's folders (topf: pkg/config/patches.go). Plain files are used in place. Templates that only reference values
+/// are filled in; templates with functions or conditions become placeholders.
 /// </summary>
 internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
 {
@@ -24,12 +24,12 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
         return paths;
     }
 
-    /// <summary>Null for an empty patch: topf skips it, and Talos would refuse it.</summary>
+    /// <summary>Returns the path of the patch to use; null for an empty patch, which topf skips and Talos would reject.</summary>
     private string? Resolve(string file, ForeignMap node)
     {
         if (draft.Folder.Read(file) is not { } text)
         {
-            // 'validate' says why it cannot be read.
+            // 'slipway validate' reports why the file cannot be read.
             return file;
         }
 
@@ -128,7 +128,7 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
     [GeneratedRegex(@"\{\{\s*\.(?<path>[\w.]+)\s*(?<quote>\|\s*quote\s*)?\}\}", RegexOptions.CultureInvariant)]
     private static partial Regex Field();
 
-    /// <summary>topf lets vals resolve these.</summary>
+    /// <summary>Matches a secret reference, which topf resolves with the vals tool.</summary>
     [GeneratedRegex(@"ref\+\w+://", RegexOptions.CultureInvariant)]
     private static partial Regex SecretReference();
 }

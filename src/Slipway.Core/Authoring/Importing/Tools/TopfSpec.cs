@@ -17,7 +17,7 @@ internal static class TopfSpec
         var nodes = root.Maps("nodes").Select(node => Node.Read(node, patches)).ToList();
         var talos = FindTalosVersion(root, nodes, draft);
 
-        // A template may give each node its own patch, which must keep its place among the shared ones.
+        // A template may produce a different patch for each node, which must keep its position among the shared patches.
         var isShared = nodes.TrueForAll(node =>
             node.CommonPatches.SequenceEqual(nodes[0].CommonPatches)
             && node.RolePatches.SequenceEqual(FindRolePatches(nodes, node.IsControlPlane))
@@ -37,7 +37,7 @@ internal static class TopfSpec
             draft.Output.Note(OrderNote);
         }
 
-        // These keys are read only for a node, so a file without nodes would leave them unread.
+        // These keys are read only while importing a node, so a file without nodes would report them as not imported.
         root.Ignore("data", "factory", "platform", "secureboot", "schematicId");
         var name = root.Text("clusterName");
         var endpoint = root.Text("clusterEndpoint");
@@ -93,7 +93,7 @@ internal static class TopfSpec
             ("talos", image.Write(nodeVersion == clusterVersion ? null : nodeVersion)),
             ("patches", listed.Count == 0 ? null : Tree.Texts(listed))
         );
-        // Templates use the data, and an image in a patch overrides the others.
+        // Only templates use 'data', and an image in a patch overrides the other keys.
         node.Entry.Ignore("data", "factory", "platform", "secureboot", "schematicId");
         draft.LeaveOutRest(node.Entry);
         return stanza;
@@ -108,7 +108,7 @@ internal static class TopfSpec
             ? document.Find("hostname").Text()
             : document.FindPath("machine.network.hostname").Text();
 
-    /// <summary>The result names no installer if the spec's default fits, or if the schematic cannot be read.</summary>
+    /// <summary>Returns the node's image. It has no installer if the spec's default fits, or if the schematic cannot be read.</summary>
     private static ImportedImage Image(Node node, ForeignMap root, string talos, ToolDraft draft)
     {
         var factory = Text("factory") ?? ClusterSpec.PublicFactory;

@@ -16,14 +16,14 @@ public sealed class BenchHistory(StateFolder folder)
 
     private string Folder => Path.Combine(folder.Path, "bench");
 
-    /// <summary>The page with all runs.</summary>
+    /// <summary>The path of the HTML page that shows all runs.</summary>
     public string Page => Path.Combine(Folder, "network.html");
 
-    /// <summary>Oldest first. Files that cannot be read are left out.</summary>
+    /// <summary>Reads the runs, oldest first. Skips unreadable files.</summary>
     public IReadOnlyList<NetworkBenchReport> Read() =>
         [.. Files().TakeLast(Kept).Select(Read).OfType<NetworkBenchReport>().Where(run => run.Figures is not null)];
 
-    /// <summary>Only runs of this kind: a simulated measurement says nothing about a real cluster.</summary>
+    /// <summary>Reads only simulated or only real runs, because a simulated measurement says nothing about a real cluster.</summary>
     public IReadOnlyList<NetworkBenchReport> Read(bool simulated) => [.. Read().Where(run => run.Simulated == simulated)];
 
     public void Add(NetworkBenchReport report)

@@ -4,8 +4,9 @@ using Slipway.Core.Daemon;
 namespace Slipway.Core.Benchmarks.Effects;
 
 /// <summary>
-/// Makes a checksum of what decides a measurement: Cilium's release, Slipway's policies, and the machine, system, config and NICs of both
-/// nodes. All of it is read from the cluster, so it also shows the changes of other operators and of the daemon.
+/// Computes a checksum of the settings that affect a measurement: the Cilium release, Slipway's network policies, and the UUID, Talos
+/// version, config and NICs of both nodes. Everything is read from the cluster, so the checksum also reflects changes by other operators
+/// and by the daemon.
 /// </summary>
 internal static class MeasuredNetwork
 {

@@ -5,26 +5,26 @@ using Slipway.Core.Probes.Effects;
 
 namespace Slipway.Core.Benchmarks.Effects;
 
-/// <summary>Measures the network between two nodes with short-lived pods. A measurement that fails leaves its reason.</summary>
-/// <param name="tell">Is told what is being measured.</param>
+/// <summary>Measures the network between two nodes with short-lived pods. A failed measurement records its reason.</summary>
+/// <param name="tell">Receives progress messages.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProvider time, Action<string> tell)
 {
-    /// <summary>As long as Solana's packets.</summary>
+    /// <summary>The maximum size of a Solana packet.</summary>
     private const int PacketBytes = 1232;
     private const int Packets = 200_000;
     private const int Port = 8001;
     private const int Connections = 1500;
     private const int Streams = 4;
 
-    /// <summary>How the kernel calls EADDRINUSE.</summary>
+    /// <summary>The error text for EADDRINUSE.</summary>
     private const string InUse = "Address already in use";
 
     private static readonly TimeSpan s_short = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_latency = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_serving = TimeSpan.FromSeconds(60);
 
-    /// <param name="from">Kubernetes' names of the nodes. The same twice measures a path without a NIC.</param>
+    /// <param name="from">The Kubernetes name of the sending node. If it equals the receiving node, the measured path has no NIC.</param>
     /// <exception cref="SlipwayException">The pods could not be placed.</exception>
     public async Task<NetworkMeasurements> RunAsync(
         string from,
@@ -41,7 +41,7 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
             [
                 new ProbePod("client", from),
                 new ProbePod("server", to) { Serve = Port },
-                // Validators stand in the networks of their nodes, and so do their peers.
+                // Validators and their peers run on the host network.
                 new ProbePod("peer", from) { HostNetwork = from != to, SeesBpf = true },
                 new ProbePod("validator", to) { HostNetwork = true, SeesBpf = true },
                 .. jupiter is null ? (ProbePod[])[] : [new("jupiter", from) { Namespace = jupiter, Labels = policies.JupiterLabels }],
@@ -95,13 +95,13 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
         return measured.Problem is { } problem ? Measurement.Missing($"no validator responds on the node: {problem}") : measured;
     }
 
-    /// <summary>Null when there is none.</summary>
+    /// <summary>Returns the Jupiter namespace; null if it does not exist.</summary>
     private async Task<string?> FindJupiterAsync(CancellationToken cancellationToken) =>
         await cluster.GetAsync(new ManifestId("v1", "Namespace", "", policies.JupiterNamespace), cancellationToken) is null
             ? null
             : policies.JupiterNamespace;
 
-    /// <summary>Takes the last gossip port that no validator uses.</summary>
+    /// <summary>Measures UDP traffic to the highest gossip port that no validator uses.</summary>
     private async Task<GossipMeasurements> MeasureGossipAsync(ProbePods probes, IPAddress node, CancellationToken cancellationToken)
     {
         for (var port = policies.Gossip.Last; port >= policies.Gossip.First; port--)
@@ -114,7 +114,7 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
                 if (await Task.WhenAny(serving, flooding) == flooding)
                 {
                     var flood = await flooding;
-                    // At the same time, and a little shorter.
+                    // Sample the BPF programs during the steady traffic, for a slightly shorter time.
                     var bpf = ProbeCommand.Bpf(s_short - TimeSpan.FromSeconds(2));
                     var receiving = TryAsync(probes, "validator", bpf, cancellationToken);
                     var sending = TryAsync(probes, "peer", bpf, cancellationToken);

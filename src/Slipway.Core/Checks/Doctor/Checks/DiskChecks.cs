@@ -37,12 +37,12 @@ internal static partial class DiskChecks
             "disk.volume",
             "Talos calls a node ready without its volumes, and a pod that needs one never starts",
             JudgeVolumes,
-            // A run waits for volumes by a condition of its own: formatting takes longer than a check may fail.
+            // A run waits for volumes with a separate condition, because formatting can take longer than a failing check is retried.
             CheckStages.LiveNode
         ),
     ];
 
-    /// <summary>The disk that the spec names: there and usable before the install, the system's own after it.</summary>
+    /// <summary>Checks that the spec's install disk exists and is usable before the install, and is the system disk afterwards.</summary>
     private static Verdict JudgeInstallDisk(NodeSubject subject)
     {
         if (MemoryBoot.FindSign(subject.Seen) is { } sign)
@@ -104,7 +104,7 @@ internal static partial class DiskChecks
     private static IEnumerable<Verdict> JudgeArrays(NodeSubject subject) =>
         ArrayRules.Find(subject.Node, subject.Seen) is { } refusal ? [Fail(refusal.Expected, refusal.Found, refusal.Hint)] : [];
 
-    /// <summary>The disk's link from the folder that the spec uses, or else its device.</summary>
+    /// <summary>Returns the disk's symlink in the directory that the spec uses, or else its device path.</summary>
     private static string NameLike(InstallSpec install, DiskObservation disk) =>
         disk.Symlinks.FirstOrDefault(link => Folder(link) == Folder(install.Disk ?? "")) ?? disk.Device;
 
@@ -112,7 +112,7 @@ internal static partial class DiskChecks
 
     private static string Gigabytes(ulong bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e9:0.#} GB");
 
-    /// <summary>A disk for Talos' volume EPHEMERAL, where the config chooses one.</summary>
+    /// <summary>Checks that a disk matches the config's selector for the EPHEMERAL volume, if there is a selector.</summary>
     private static IEnumerable<Verdict> JudgeEphemeralDisk(NodeSubject subject)
     {
         if (subject.Intent.EphemeralDisk is { } match && subject.Seen.Disks is { Count: > 0 } disks)
@@ -127,7 +127,10 @@ internal static partial class DiskChecks
         }
     }
 
-    /// <summary>Judges what a disk is compared with by marks that are known here; anything else in the expression may hold.</summary>
+    /// <summary>
+    /// True if the disk may match the CEL expression. Only comparisons of known disk properties are evaluated; other terms are assumed to
+    /// be true.
+    /// </summary>
     private static bool MayMatch(string expression, DiskObservation disk) =>
         Choice().IsMatch(expression)
         || (
@@ -149,7 +152,7 @@ internal static partial class DiskChecks
     [GeneratedRegex("""["']([^"'\\]*)["']\s+in\s+disk\.symlinks""", RegexOptions.CultureInvariant)]
     private static partial Regex Symlink();
 
-    /// <summary>Signs that not every comparison has to hold.</summary>
+    /// <summary>Matches operators (or, conditional, negation) with which not every comparison has to be true.</summary>
     [GeneratedRegex(@"\|\||\?|!\s*\(", RegexOptions.CultureInvariant)]
     private static partial Regex Choice();
 
@@ -159,12 +162,12 @@ internal static partial class DiskChecks
     )]
     private static partial Regex Equality();
 
-    /// <summary>The user volumes of the node's config are mounted.</summary>
+    /// <summary>Checks that the user volumes in the node's config are mounted.</summary>
     private static IEnumerable<Verdict> JudgeVolumes(NodeSubject subject)
     {
         var volumes = subject.Detail.Volumes;
 
-        // Without the role os:admin the config is not told, and the volumes are.
+        // Without the role os:admin, the volumes can be read but the config cannot.
         var names = UserVolumes.Names(subject.Seen).Union(volumes?.Select(volume => volume.Name) ?? []).ToList();
         if (names.Count == 0)
         {

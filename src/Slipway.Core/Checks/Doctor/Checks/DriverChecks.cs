@@ -4,7 +4,7 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Compares what a node's config and programs ask of its NICs with the table of <see cref="NicDriver"/>.</summary>
+/// <summary>Compares the NIC features that a node's config and programs need with the driver table in <see cref="NicDriver"/>.</summary>
 internal static class DriverChecks
 {
     public const CheckStages Stages = CheckStages.BlankMachine | CheckStages.BeforeChange | CheckStages.Running;
@@ -20,7 +20,7 @@ internal static class DriverChecks
             files: subject => subject is { Runs: true, WantsXdp: true } ? [PossibleCpus] : []
         );
 
-    /// <summary>Finds the changes of queues and rings that a run is about to send, and that the driver will refuse.</summary>
+    /// <summary>Finds the queue and ring changes that a run is about to apply and that the driver will reject.</summary>
     public static IEnumerable<Verdict> JudgeNewSettings(NodeSubject subject)
     {
         foreach (var (name, wanted) in subject.Intent.Links)
@@ -70,7 +70,7 @@ internal static class DriverChecks
         var isMain = IsMain(subject, nic);
         if (isMain && subject.WantsFilter && XdpSlots.Choose(subject.Node) == XdpSlots.Own)
         {
-            // The filter falls back to tc, but a run that installs the machine would fail at its end for that.
+            // The filter falls back to tc, but a run that installs the machine would then fail its final checks.
             yield return new(XdpProgram.WithFragments, IsNew(subject), "accept tc with 'xdpSlot: tcx' in the node's profile");
         }
 
@@ -80,7 +80,7 @@ internal static class DriverChecks
         }
         else if (isMain && subject.Node.Client is ValidatorClient.AgaveXdp or ValidatorClient.Firedancer && ReadOptions(subject) is null)
         {
-            // The client's settings are not in the spec, so it fails only at an MTU at which the driver has no XDP at all.
+            // The client's settings are not in the spec, so fail only if the driver has no XDP support at all at this MTU.
             var isTooLarge = XdpDriver.Find(nic.Driver ?? "")?.Takes(FindMtu(subject, nic)) == false;
             yield return new(XdpProgram.WithFragments, isTooLarge && (subject.Runs || IsNew(subject)), "choose a client without XDP");
         }
@@ -171,7 +171,7 @@ internal static class DriverChecks
     private static string? FindBond(NodeSubject subject, LinkObservation nic) =>
         subject.Node.Interfaces.FirstOrDefault(link => link.Bond?.Members.Any(nic.Is) == true)?.Name;
 
-    /// <summary>A blank machine does not have the spec's bond or VLAN yet.</summary>
+    /// <summary>True if the NIC carries the main interface. Uses the spec for a blank machine, which has no bond or VLAN yet.</summary>
     private static bool IsMain(NodeSubject subject, LinkObservation nic) =>
         subject.Node.Interface is { } main && !subject.Runs
             ? main.Name == (FindBond(subject, nic) ?? nic.Name)
@@ -182,14 +182,14 @@ internal static class DriverChecks
         && options.Any(option => option.Name == AgaveOption.XdpZeroCopy)
         && nic == (ZeroCopy.FindLink(subject.Spec!.NetworkOf(subject.Node), options) ?? subject.MainLink?.Name);
 
-    /// <summary>Returns null when the spec has no validator on the node.</summary>
+    /// <summary>Returns the validator's arguments; null if the spec has no validator on the node.</summary>
     private static IReadOnlyList<AgaveOption>? ReadOptions(NodeSubject subject) =>
         subject.Spec?.ValidatorOn(subject.Node.Name) is { } validator
             ? AgaveOption.Parse(new NodeCommandLine(subject.Spec, validator, subject.Node.Name).Request.Arguments)
             : null;
 
-    /// <summary>This is a program that wants the XDP slot of a NIC.</summary>
-    /// <param name="IsRequired">A refusal is a failure, and not only a warning.</param>
-    /// <param name="Alternative">Says how to do without native XDP.</param>
+    /// <summary>A program that needs native XDP on a NIC.</summary>
+    /// <param name="IsRequired">True if a rejection by the driver is a failure rather than a warning.</param>
+    /// <param name="Alternative">Advice on how to run without native XDP.</param>
     private sealed record XdpUser(XdpProgram Program, bool IsRequired, string Alternative);
 }

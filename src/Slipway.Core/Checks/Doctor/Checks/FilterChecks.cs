@@ -18,7 +18,7 @@ internal static class FilterChecks
         ),
     ];
 
-    /// <summary>The system extension with the filter is in the image, and its service runs.</summary>
+    /// <summary>Checks that the image has the filter's system extension, and that its service runs.</summary>
     private static IEnumerable<Verdict> JudgeExtension(NodeSubject subject)
     {
         if (!subject.WantsFilter)
@@ -120,7 +120,7 @@ internal static class FilterChecks
             yield return JudgeStake(subject, agent);
         }
 
-        // An agent that counts packets but records no observation predates the rate limits that follow the protocol.
+        // An agent that counts packets but records no observation is an older version, without the protocol-aware rate limits.
         if (status is { Mode: FilterMode.Enforce, Counters.Count: > 0, Observation: null })
         {
             yield return Warn(
@@ -132,12 +132,12 @@ internal static class FilterChecks
         }
     }
 
-    /// <summary>The agent runs wherever the image has it, also where no filter is wanted.</summary>
+    /// <summary>Checks that a disabled filter is really off. The agent runs on every node whose image includes it.</summary>
     private static Verdict JudgeOff(NodeSubject subject)
     {
         const string expected = "off, as reported by the agent";
         var silence = FilterJudge.DescribeProblem(subject.File(FilterExtension.StatusFile), subject.Detail.Clock?.Local, out var status);
-        // A filter outlives its agent, so the last status counts however old it is.
+        // A filter stays attached after its agent exits, so use the last status regardless of its age.
         if (status is null)
         {
             return Unknown(silence, "agent");

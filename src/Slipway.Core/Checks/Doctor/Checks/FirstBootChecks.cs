@@ -25,7 +25,8 @@ internal static class FirstBootChecks
         // All cloud platforms add the argument themselves (Talos: KernelArgs of each platform).
         var willUseKernelNames = platform != TalosPlatforms.Metal || arguments.Contains(KernelNames);
         var usesKernelNames = cmdline.Split(' ').Contains(KernelNames);
-        // Up to Talos 1.11, GRUB's entry inherits the argument, and only a UKI proves that the machine will not use GRUB.
+        // Up to Talos 1.11, GRUB's boot entry inherits the argument. The result is then certain only if the machine booted a UKI, which
+        // rules out GRUB.
         var isCertain = content is not null && (medium.Uki == true || image.Talos.IsAtLeast(1, 12));
         var outcome = isCertain ? Outcome.Failed : Outcome.Warning;
         if (usesKernelNames && !willUseKernelNames)

@@ -75,7 +75,7 @@ internal static class GovernorCheck
         || Argument(subject) is not null
         || subject.Intent.Sysfs.Any(setting => setting.Path.EndsWith(File, StringComparison.Ordinal));
 
-    /// <summary>The per-CPU value in sysfs overrides the global kernel argument.</summary>
+    /// <summary>Reads the wanted and the active governor of a CPU. A per-CPU value in sysfs overrides the global kernel argument.</summary>
     private static Governor ReadGovernor(NodeSubject subject, string policy)
     {
         var sysfs = FindSysfsValue(subject, policy);
@@ -99,7 +99,10 @@ internal static class GovernorCheck
 
     private static string? Argument(NodeSubject subject) => subject.Intent.Argument("cpufreq.default_governor");
 
-    /// <summary>The first and the last CPU of the machine and of each part of its profile, and those that the config sets singly.</summary>
+    /// <summary>
+    /// Chooses the CPUs to check: the first and last CPU of the machine and of each CPU set in its profile, and every CPU that has its own
+    /// sysfs setting.
+    /// </summary>
     private static IEnumerable<string> SamplePolicies(NodeSubject subject)
     {
         var names = ListPolicies(subject).OrderBy(Number).ToList();

@@ -14,7 +14,7 @@ internal static class HardwareChecks
     private const string Huge = "/sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages";
     private const string Gigantic = "/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages";
 
-    /// <summary>256 GB as Anza asks for, less what firmware and kernel keep.</summary>
+    /// <summary>The 256 GB that Anza requires, minus what the firmware and the kernel reserve.</summary>
     private const long MinKib = 245_000_000;
 
     public static IReadOnlyList<Check> All { get; } =
@@ -86,7 +86,7 @@ internal static class HardwareChecks
             return Pass(flag, flag, flag);
         }
 
-        // A node that has its profile already must not keep a run from repairing the cluster.
+        // Only warn for a node that already has its profile, so that it does not block a run that repairs the cluster.
         var hasProfile = subject.Stage == CheckStages.BeforeChange && NodeSubjects.Create(subject.Node, subject.Seen).IsValidator;
         return PassIf(
             false,
@@ -193,7 +193,7 @@ internal static class HardwareChecks
             _ => subject.Unread(path, NotApplicable($"{path} does not exist", of)),
         };
 
-    /// <summary>Memory enough for the accounts index.</summary>
+    /// <summary>Checks that the node has enough memory for the accounts index.</summary>
     private static Verdict JudgeMemory(NodeSubject subject)
     {
         if (!subject.IsValidator)
@@ -274,7 +274,10 @@ internal static class HardwareChecks
         return Pass(expected, $"{pages}", size);
     }
 
-    /// <summary>Pages by size. <c>hugepages=</c> counts pages of the <c>hugepagesz=</c> before it, else of the default size.</summary>
+    /// <summary>
+    /// Returns the requested page count for each size. <c>hugepages=</c> applies to the preceding <c>hugepagesz=</c>, or else to the
+    /// default size.
+    /// </summary>
     private static Dictionary<string, long> WantedPages(IReadOnlyList<string> arguments)
     {
         var wanted = new Dictionary<string, long>(StringComparer.Ordinal);

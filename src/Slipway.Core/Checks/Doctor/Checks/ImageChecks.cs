@@ -3,7 +3,7 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Checks that a machine can run its image. On a blank machine they need no files, so a plan makes them too.</summary>
+/// <summary>Checks that a machine can run its image. On a blank machine these checks read no files, so a plan runs them too.</summary>
 internal static class ImageChecks
 {
     public static IReadOnlyList<Check> All { get; } =
@@ -48,7 +48,9 @@ internal static class ImageChecks
                 : subject.Image?.Extensions.Contains(name) == true;
     }
 
-    /// <summary>Completes the advice to add something to the spec, for an installer that does not follow the spec by itself.</summary>
+    /// <summary>
+    /// Returns the extra step to append to advice that changes the spec, if the installer is not rebuilt from the spec automatically.
+    /// </summary>
     public static string AdviseRebuild(NodeImage? image) =>
         image switch
         {

@@ -23,7 +23,9 @@ internal static class KernelChecks
 
     private static readonly (string At, string Type)[] s_wantedMounts = [("/sys/fs/bpf", "bpf"), ("/sys/fs/cgroup", "cgroup2")];
 
-    /// <summary>Multi-buffer XDP (frags) came with Linux 5.18, the netdev family that tells a driver's XDP features with 6.3.</summary>
+    /// <summary>
+    /// Linux 5.18 added multi-buffer XDP (frags). Linux 6.3 added the netdev netlink family, which reports a driver's XDP features.
+    /// </summary>
     private static readonly Version s_oldestKernel = new(5, 18);
 
     private static readonly Version s_wantedKernel = new(6, 3);
@@ -284,7 +286,7 @@ internal static class KernelChecks
                 : Fail(setting.Value, text, SuggestSysctlFix(subject, setting), setting.Key);
         }
 
-        // A feature that was not built is as good as one that is off.
+        // A feature that is not built into the kernel counts as disabled.
         var absent =
             setting.Value == "0"
                 ? Pass("0", "not in this kernel, which has the same effect", setting.Key)
@@ -292,7 +294,9 @@ internal static class KernelChecks
         return subject.Unread(setting.Path, absent);
     }
 
-    /// <summary>A reboot restores the value in the node's own machine config, which may not be the one that the spec gives.</summary>
+    /// <summary>
+    /// Suggests a fix for a wrong sysctl. A reboot restores the value in the node's own machine config, which may differ from the spec.
+    /// </summary>
     private static string SuggestSysctlFix(NodeSubject subject, KernelSetting wanted)
     {
         if (subject.Spec is not null && subject.LiveIntent is { } live && !HasSysctl(live, wanted))
@@ -315,7 +319,7 @@ internal static class KernelChecks
             return subject.Unread(setting.Path, Fail(wanted, "no such file", "check the device and the spelling of the path", key));
         }
 
-        // Masks come back with commas and leading zeros; choices show all with the chosen one in brackets.
+        // The kernel prints masks with commas and leading zeros, and prints a choice as all options with the active one in brackets.
         var isSame = HasSameWords(wanted, text) || Mask(wanted) == Mask(text) || text.Contains($"[{wanted}]", StringComparison.Ordinal);
         if (!isSame && setting.Path.EndsWith("/xps_cpus", StringComparison.Ordinal))
         {
@@ -326,8 +330,9 @@ internal static class KernelChecks
     }
 
     /// <summary>
-    /// mlx5 and ice set XPS masks of their own when the queues change, and Talos writes channels and /sys in no order. The driver's masks
-    /// spread the CPUs over the queues as well, which is all that a profile wants; only a mask from a patch is missed.
+    /// Checks an XPS mask that differs from the config. mlx5 and ice set their own masks when the queues change, and Talos writes channels
+    /// and /sys in no fixed order. The driver's masks also spread the CPUs over the queues, which satisfies a profile, so only a mask from
+    /// a patch causes a warning.
     /// </summary>
     private static Verdict JudgeDriversMask(NodeSubject subject, KernelSetting setting, string found) =>
         Mask(found).Length > 0 && IsSetByProfile(subject, setting)

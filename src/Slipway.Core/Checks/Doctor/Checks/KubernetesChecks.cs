@@ -14,7 +14,8 @@ internal static class KubernetesChecks
     private const string BaseSpec = "/etc/cri/conf.d/base-spec.json";
 
     /// <summary>
-    /// kubelet's own record (Kubernetes: pkg/kubelet/cm/cpumanager/state), which it refuses to start on when its policy differs.
+    /// The kubelet's CPU manager state file (Kubernetes: pkg/kubelet/cm/cpumanager/state). The kubelet refuses to start if the policy in it
+    /// differs from the configured policy.
     /// </summary>
     private const string CpuManagerState = "/var/lib/kubelet/cpu_manager_state";
 
@@ -97,7 +98,7 @@ internal static class KubernetesChecks
             : subject.Unread(IoUring, Pass("0", "the kernel has no such switch", "io_uring"));
     }
 
-    /// <summary>Resource limits that containers start with.</summary>
+    /// <summary>Checks the resource limits that containers start with.</summary>
     private static IEnumerable<Verdict> JudgeLimits(NodeSubject subject)
     {
         var wanted = subject.Intent.Limits.ToDictionary(limit => limit.Key, limit => ((ulong)Math.Max(0, limit.Value), Outcome.Failed));
@@ -134,7 +135,7 @@ internal static class KubernetesChecks
         }
     }
 
-    /// <summary>Soft limits by name; nothing for a text that is no OCI spec.</summary>
+    /// <summary>Returns the soft limits by name; empty if the text is not an OCI spec.</summary>
     private static Dictionary<string, ulong> ReadLimits(string text) => JsonAnswer.Read(text, ReadLimits) ?? [];
 
     private static Dictionary<string, ulong> ReadLimits(JsonAnswer spec)

@@ -8,10 +8,10 @@ internal static class LinkErrorsCheck
 {
     private const string Uptime = "/proc/uptime";
 
-    /// <summary>Tolerated share of all packets received: a few on a link that once flapped are no news.</summary>
+    /// <summary>The tolerated share of received packets. A few errors are normal on a link that has flapped.</summary>
     private const double TolerableErrors = 1e-5;
 
-    /// <summary>The column drop also counts frames of unknown protocols. A switch sends STP every 2 s, and LLDP every 30 s.</summary>
+    /// <summary>The drop counter also counts frames of unknown protocols. A switch sends STP every 2 s, and LLDP every 30 s.</summary>
     private const double StrayFramesPerSecond = 1;
 
     public static Check Definition { get; } =
@@ -33,7 +33,7 @@ internal static class LinkErrorsCheck
         var seconds = double.TryParse(subject.File(Uptime).Text?.Split(' ')[0], CultureInfo.InvariantCulture, out var uptime) ? uptime : 0;
         var dropped = place is LossCounter.Fifo or LossCounter.HostOnly ? 0 : counter.RxDropped - (seconds * StrayFramesPerSecond);
 
-        // Some drivers count one packet in both columns.
+        // Some drivers count the same packet as both an overrun and a drop.
         var lost = counter.RxErrors + counter.TxErrors + Math.Max(counter.RxFifo, dropped);
         var unseen = place is LossCounter.EthtoolOnly or LossCounter.HostOnly ? $"; a full ring of {nic.Driver} is not visible" : "";
         return PassIf(

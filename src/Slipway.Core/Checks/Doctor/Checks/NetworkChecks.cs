@@ -93,7 +93,7 @@ internal static class NetworkChecks
     private static string Describe(LinkObservation link) =>
         $"{link.Name} ({link.PermanentMac ?? link.Mac}, {link.BusPath ?? "no bus address"})";
 
-    /// <summary>The MTU on every hop of the node's network: VLAN, bond, each NIC, and Cilium's own link on the way to the pods.</summary>
+    /// <summary>Checks the MTU of every link on the path to the pods: the VLAN, the bond, each NIC, and Cilium's own link.</summary>
     private static IEnumerable<Verdict> JudgeLinkMtu(NodeSubject subject)
     {
         if (subject.Hops.Count == 0)
@@ -108,7 +108,7 @@ internal static class NetworkChecks
 
         if (subject.Spec is not null && subject.Seen.Links.FirstOrDefault(link => link.Name == CiliumLink) is { } cilium)
         {
-            // With a tunnel too: Cilium lowers the MTU of routes, not that of its links.
+            // This also holds with a tunnel, because Cilium lowers the MTU of routes, not of its links.
             var wanted = PodRouting.For(subject.Spec).Mtu;
             yield return PassIf(
                 cilium.Mtu == wanted,
@@ -162,7 +162,7 @@ internal static class NetworkChecks
             : "set network.mtu to the links' MTU";
     }
 
-    /// <summary>The NICs are up, and fast enough for turbine.</summary>
+    /// <summary>Checks that the NIC is up and fast enough for Turbine.</summary>
     private static Verdict JudgeLinkSpeed(NodeSubject subject, LinkObservation nic)
     {
         var wanted = subject.IsValidator ? ValidatorMbit : MinMbit;
@@ -174,7 +174,7 @@ internal static class NetworkChecks
             : PassIf(nic.SpeedMbit >= wanted, expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name, Outcome.Warning);
     }
 
-    /// <summary>Rings, channels and offloads as the config asks for them.</summary>
+    /// <summary>Checks that rings, channels and offloads match the config.</summary>
     private static IEnumerable<Verdict> JudgeEthernet(NodeSubject subject)
     {
         var wanted = subject
@@ -225,7 +225,7 @@ internal static class NetworkChecks
             return Fail(expected, "no such feature", Offloads.Correct(feature, live.Keys), of);
         }
 
-        // No NIC has all features of a group such as tso; ethtool is content with those that it has.
+        // No NIC has all features of a group such as tso. Like ethtool, accept the features that the NIC has.
         var group = Offloads.FindGroup(feature);
         if (got == "off [fixed]" && group.All(wanted.GetValueOrDefault) && group.Any(member => Is(member, "on")))
         {
@@ -263,7 +263,7 @@ internal static class NetworkChecks
         }
     }
 
-    /// <summary>Receive queues, so that more than one CPU can take packets.</summary>
+    /// <summary>Checks that the NIC has several receive queues or RPS, so that more than one CPU processes packets.</summary>
     private static Verdict JudgeQueues(NodeSubject subject, LinkObservation nic)
     {
         if (subject.Folder(QueuesOf(nic)) is not { } queues)

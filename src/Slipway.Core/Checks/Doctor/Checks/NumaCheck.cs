@@ -2,7 +2,9 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>NIC, network CPUs and workload CPUs are on one NUMA node: the one that the profile names, else that of the NIC.</summary>
+/// <summary>
+/// Checks that the NIC, the network CPUs and the workload CPUs are on one NUMA node: the node that the profile names, or else the NIC's.
+/// </summary>
 internal static class NumaCheck
 {
     private const string Nodes = "/sys/devices/system/node";
@@ -109,7 +111,7 @@ internal static class NumaCheck
 
         // The packets of a validator on several NUMA nodes cross between them anyway.
         var spansNodes = cpus.Workload.Intersect(near).Count > 0 && cpus.Workload.Except(near).Count > 0;
-        // A bond may have a NIC on each node: what counts is that some of the CPUs are near.
+        // A bond may have a NIC on each NUMA node, so it is enough that some network CPUs are local to this NIC.
         return PassIf(
             cpus.Network.Intersect(near).Count > 0,
             $"network CPUs {cpus.Network} on the node of {nic.Name}",

@@ -3,7 +3,7 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Checks whether the NICs can give virtual functions to other programs, and whether they do.</summary>
+/// <summary>Checks whether the NICs support SR-IOV virtual functions, and whether any are in use.</summary>
 internal static class SriovChecks
 {
     private const string Ready = "virtual functions, and the IOMMU on";
@@ -85,6 +85,6 @@ internal static class SriovChecks
 
     private static string Offered(LinkObservation nic) => $"{Device(nic)}/sriov_totalvfs";
 
-    /// <summary>This file has the number of virtual functions in use.</summary>
+    /// <summary>Returns the path of the file with the number of virtual functions in use.</summary>
     public static string Used(LinkObservation nic) => $"{Device(nic)}/sriov_numvfs";
 }

@@ -83,7 +83,7 @@ internal static class TalosChecks
             );
     }
 
-    /// <summary>The stage and readiness that Talos reports.</summary>
+    /// <summary>Checks the stage and readiness that Talos reports.</summary>
     private static Verdict JudgeStage(NodeSubject subject)
     {
         var seen = subject.Seen;
@@ -110,7 +110,10 @@ internal static class TalosChecks
 
     private static bool WaitsOnlyForKubernetes(NodeSubject subject) => subject.Seen.Unmet is [{ Name: "nodeReady" }];
 
-    /// <summary>Talos gives another reason while Kubernetes has no such Node (controllers/runtime/machine_status.go).</summary>
+    /// <summary>
+    /// True if the Node is not ready and has no CNI config. Talos reports a different reason while the Node is not registered
+    /// (controllers/runtime/machine_status.go).
+    /// </summary>
     private static bool LacksCni(NodeSubject subject) =>
         subject.Seen.Unmet is [{ Name: "nodeReady", Reason: var reason }]
         && reason.EndsWith("is not ready", StringComparison.Ordinal)
@@ -132,7 +135,7 @@ internal static class TalosChecks
     private static string FindNodeName(NodeSubject subject) =>
         subject is { Spec: null, Seen.Hostname: { } hostname } ? ShellText.Quote(hostname) : subject.Node.Name;
 
-    /// <summary>Without its API server a control plane only says that its Node is not ready.</summary>
+    /// <summary>Reports why a control plane's API server is down. Talos itself reports only that the Node is not ready.</summary>
     private static Verdict? JudgeApiServer(NodeSubject subject) =>
         subject.Detail.ApiServerProblem is { } problem
             ? Fail(
@@ -145,7 +148,7 @@ internal static class TalosChecks
             )
             : null;
 
-    /// <summary>The saved machine config is the one that the spec gives.</summary>
+    /// <summary>Checks that the saved machine config matches the spec.</summary>
     private static Verdict JudgeConfig(NodeSubject subject) =>
         subject.ConfigChanges switch
         {
@@ -246,8 +249,8 @@ internal static class TalosChecks
     }
 
     /// <summary>
-    /// Every ISO has talos.halt_if_installed. The entry of its menu that wipes the system disk runs before that check (Talos:
-    /// pkg/imager/imager.go, v1alpha1_sequencer.go).
+    /// Returns advice on booting another Talos image. Every ISO sets talos.halt_if_installed, but the boot menu entry that wipes the system
+    /// disk runs before that check (Talos: pkg/imager/imager.go, v1alpha1_sequencer.go).
     /// </summary>
     private static string BootFromImage(NodeSubject subject, string version) =>
         subject.Seen.Boot is null && !subject.Seen.Disks.Any(disk => disk.IsSystemDisk)
@@ -377,7 +380,7 @@ internal static class TalosChecks
         }
     }
 
-    /// <summary>The node's clock: its sync status, and its offset from its time server.</summary>
+    /// <summary>Checks the clock's sync status and its offset from the time server.</summary>
     private static IEnumerable<Verdict> JudgeTime(NodeSubject subject)
     {
         var fix = NtpAdvice.Describe(subject.Seen.Talos, subject.WantedTalos);

@@ -4,15 +4,21 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Checks of a node's validator. Only 'doctor' makes them: a run must be able to mend a cluster whose validator is down.</summary>
+/// <summary>
+/// Checks of a node's validator. Only 'doctor' runs them, because a run must be able to repair a cluster whose validator is down.
+/// </summary>
 internal static class ValidatorChecks
 {
     private const double LamportsPerSol = 1e9;
 
-    /// <summary>A ticket costs 0.8 to 1.6 SOL an epoch, by the length of a slot (Agave: runtime/src/slot_params.rs).</summary>
+    /// <summary>
+    /// An admission ticket costs 0.8 to 1.6 SOL per epoch, depending on the slot duration (Agave: runtime/src/slot_params.rs).
+    /// </summary>
     private const double CheapestTicket = 0.8;
 
-    /// <summary>Two of the dearest tickets and the account's rent. The alert ValidatorVoteBalanceLow has the same number.</summary>
+    /// <summary>
+    /// The cost of two tickets at the highest price, plus the account's rent. The alert ValidatorVoteBalanceLow uses the same threshold.
+    /// </summary>
     private const double TwoTickets = 3.3;
 
     private const double LowSpace = 0.15;
@@ -31,7 +37,7 @@ internal static class ValidatorChecks
         ("validator.balance", "a vote account that cannot pay its admission ticket is left out of the next epoch", JudgeBalance),
     ];
 
-    /// <returns>No lines for a node that is only prepared for a validator.</returns>
+    /// <returns>The check results; empty for a node that has no validator yet.</returns>
     public static IEnumerable<CheckLine> Evaluate(ValidatorReport report) =>
         from check in s_all
         where report.State != ValidatorState.Absent

@@ -2,12 +2,12 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>A checkup of many nodes at a time.</summary>
+/// <summary>Checks many nodes in parallel.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Checkup
 {
-    /// <summary>The nodes' checkups in the order of <paramref name="nodes"/>.</summary>
-    /// <param name="desired">Null judges each node by the config that it has.</param>
+    /// <summary>Checks the nodes, and returns their results in the order of <paramref name="nodes"/>.</summary>
+    /// <param name="desired">The desired state; null to check each node against its own config.</param>
     public static async Task<DoctorReport> RunAsync(
         ITalosFleet fleet,
         DesiredState? desired,

@@ -4,8 +4,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// The doctor's list as a condition of a run. A state that settles by itself, such as a service that has just started, gets a moment to do
-/// so; after that a failure is final. Warnings are told once it is met, nodes with the same one together.
+/// Runs the doctor's checks as a condition of a run. Transient states, such as a service that has just started, get a grace period, after
+/// which a failure is final. Once the condition is met, warnings are reported, grouped across nodes.
 /// </summary>
 internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
@@ -43,7 +43,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
         async Task<IReadOnlyList<NodeCheckup>> ExamineAsync(CancellationToken cancellationToken)
         {
-            // The run has just seen the nodes. A later look must not judge by what was seen before its pause.
+            // The first attempt uses the run's fresh observations. A retry must observe the nodes again.
             if (!isFirst)
             {
                 await facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
     private static List<(string Node, CheckLine Line)> Lines(IEnumerable<NodeCheckup> checkups, CheckOutcome outcome) =>
         [.. checkups.SelectMany(checkup => checkup.Checks.Where(line => line.Outcome == outcome).Select(line => (checkup.Node, line)))];
 
-    /// <summary>The same line of many nodes once, with the nodes' names before it.</summary>
+    /// <summary>Merges identical lines from several nodes into one line with the nodes' names.</summary>
     private static IEnumerable<(string Line, string Of)> GroupByNodes(IEnumerable<(string Node, CheckLine Line)> lines) =>
         lines
             .GroupBy(pair => pair.Line.ToString(), pair => pair.Node, StringComparer.Ordinal)

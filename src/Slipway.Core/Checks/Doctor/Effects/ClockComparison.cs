@@ -3,20 +3,20 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// Compares the nodes' clocks with this machine's. Certificates are made here and judged there: a machine whose clock is too far off
-/// refuses us as soon as it has its config, and etcd waits for its time server.
+/// Compares the nodes' clocks with this machine's. Certificates are issued here and validated on the nodes, so a node with too much clock
+/// skew rejects Slipway as soon as it has its config. etcd also waits for time sync.
 /// </summary>
 internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
-    /// <summary>More than a call and an NTP server take to answer.</summary>
+    /// <summary>The tolerated clock skew, which exceeds the latency of an API call plus an NTP query.</summary>
     private static readonly TimeSpan s_tolerable = TimeSpan.FromSeconds(30);
 
-    /// <summary>Our client certificates begin this much in the past.</summary>
+    /// <summary>Slipway's client certificates are backdated by this much.</summary>
     private static readonly TimeSpan s_tooFar = TimeSpan.FromHours(1);
 
     public static ClockComparison For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <exception cref="SlipwayException">Preflight: a blank machine would not accept our certificate.</exception>
+    /// <exception cref="SlipwayException">A preflight failure, because a blank machine would reject Slipway's certificate.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Parallel.ForEachAsync(desired.ActiveNodes, clock.Parallel(cancellationToken), async (node, token) =>
@@ -28,7 +28,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
 
             if (seen.IsRehearsed && desired.Spec.Endpoint.IsLoopback && clock.Time == TimeProvider.System)
             {
-                // Rehearsed machines of another process live in a time of their own.
+                // Simulated machines in another process use their own simulated clock.
                 return;
             }
 
@@ -69,7 +69,10 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
         log.Notice($"{node.Name}: its clock is {found}; {hint}", warning: true);
     }
 
-    /// <summary>Null when the node does not tell its time. A clock that may have been right at any moment of the call is.</summary>
+    /// <summary>
+    /// Returns the node's clock offset; null if the node does not report its time. The offset is zero if the reading falls within the
+    /// duration of the call.
+    /// </summary>
     private async Task<TimeSpan?> OffsetAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -84,7 +87,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
         }
         catch (SlipwayException)
         {
-            // A node that went away meanwhile is the affair of the phase that needs it.
+            // If the node has become unreachable, the phase that needs it reports the failure.
             return null;
         }
     }

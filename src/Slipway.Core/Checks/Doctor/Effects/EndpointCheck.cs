@@ -2,7 +2,9 @@ using Slipway.Core.Fit;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>Whether the endpoint itself answers. Slipway gets by without it, but kubeconfigs and new nodes depend on it.</summary>
+/// <summary>
+/// Checks that the cluster endpoint itself responds. Slipway works without it, but kubeconfigs and new nodes depend on it.
+/// </summary>
 internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, IFacts latest)
 {
     public const string Id = "cluster.endpoint";
@@ -29,11 +31,11 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             WaitsForNodeReady(line) ? line with { Fix = $"the endpoint does not respond: {cause.Fix}" } : line;
     }
 
-    /// <summary>"nodeReady" is Talos' name for the unmet condition, which the check quotes.</summary>
+    /// <summary>True if the node.ready check failed on Talos' unmet condition "nodeReady".</summary>
     private static bool WaitsForNodeReady(CheckLine line) =>
         line is { Check: "node.ready", Outcome: CheckOutcome.Fail } && line.Got?.Contains("nodeReady", StringComparison.Ordinal) == true;
 
-    /// <summary>The doctor's line, by the facts that were just gathered; null when the endpoint is not to blame.</summary>
+    /// <summary>Returns the doctor's result for the endpoint from the latest facts; null if the endpoint is not the problem.</summary>
     public CheckLine? Examine()
     {
         var observed = latest.Snapshot();
@@ -61,7 +63,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         {
             null => Verdict.Waiting(silence.Reason),
             { Outcome: Outcome.Warning } verdict => Verdict.Skipped($"unknown: {verdict.Reason}"),
-            // Waiting does not help an address that nobody has or will get.
+            // Fail immediately: waiting does not help if no machine has the address or will get it.
             { } verdict when silence.Kind == SilenceKind.Vacant && FreeEndpoint.Find(desired, observed) is not null => Verdict.Failed(
                 $"{verdict.Reason}; {verdict.Fix}",
                 cause: FailureReason.Unfit

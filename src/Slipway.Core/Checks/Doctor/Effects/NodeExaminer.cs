@@ -4,14 +4,14 @@ using Slipway.Core.Identity;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// Fetches what the checks of a stage need from one node, and lets them judge it. Nothing is changed, and whatever a node does
-/// not tell is a line of the checkup, never a failure of it.
+/// Fetches the data that a stage's checks need from one node, and runs the checks. It changes nothing. Data that the node does not provide
+/// becomes a check result, never an exception.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeExaminer(ITalosFleet fleet)
 {
-    /// <summary>Looks at a node for its own sake.</summary>
-    /// <param name="desired">Null judges the node by the config that it has.</param>
+    /// <summary>Checks a node outside of a run.</summary>
+    /// <param name="desired">The desired state; null to check the node against its own config.</param>
     public async Task<NodeCheckup> ExamineAsync(DesiredState? desired, NodeSpec node, CancellationToken cancellationToken)
     {
         var port = fleet.Node(node);
@@ -25,7 +25,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         return await ExamineAsync(port, subject, cancellationToken);
     }
 
-    /// <summary>Looks at a node that a run has just observed.</summary>
+    /// <summary>Checks a node that a run has just observed.</summary>
     public Task<NodeCheckup> ExamineAsync(
         DesiredState desired,
         NodeSpec node,
@@ -49,7 +49,10 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         }
     }
 
-    /// <summary>Folders come first: some checks name their files by what is in them. Files that no check needs are not fetched.</summary>
+    /// <summary>
+    /// Fetches the details, folders and files that the checks need. Folders come first, because some checks derive file names from the
+    /// listings.
+    /// </summary>
     private static async Task<NodeSubject> CompleteAsync(ITalosNode port, NodeSubject subject, CancellationToken cancellationToken)
     {
         var checks = NodeChecks.At(subject.Stage).ToList();
@@ -61,7 +64,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         }
         else if (subject.IsValidator || subject.Node.Layout is not null)
         {
-            // Only the hardware counts this early: the run is about to change the rest.
+            // Only the hardware matters at this stage, because the run is about to change the rest.
             var detail = await port.DetailAsync(cancellationToken);
             subject = subject with { Detail = subject.Detail with { Processor = detail.Processor, MemoryMib = detail.MemoryMib } };
         }
@@ -72,7 +75,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             subject = subject with { Detail = subject.Detail with { Folders = await port.ListFoldersAsync(folders, cancellationToken) } };
         }
 
-        // In maintenance mode nobody is an administrator, and only administrators read files.
+        // Reading files requires the admin role, which no client has in maintenance mode.
         List<string> files =
             subject.Stage == CheckStages.BlankMachine ? [] : [.. checks.SelectMany(check => check.Files(subject)).Distinct()];
         return files.Count == 0
@@ -95,7 +98,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         }
         catch (SlipwayException)
         {
-            // A reader's role may not see the pods. The node's own reasons stand.
+            // The reader role may not be allowed to list the pods. Fall back to the reasons that the node reports.
             return null;
         }
     }
@@ -129,6 +132,6 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         return CheckLine.From(SilentCheck, "the state of an unreachable node is unknown", verdict);
     }
 
-    /// <summary>The only line of a node that did not answer.</summary>
+    /// <summary>The ID of the only check result of an unreachable node.</summary>
     internal const string SilentCheck = "node.answers";
 }

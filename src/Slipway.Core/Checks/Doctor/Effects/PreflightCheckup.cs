@@ -4,8 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// The doctor's list, as far as it applies before a change. Most of it judges what the run has seen already; nodes whose profile
-/// divides CPUs are asked for those, as far as their mode and version tell.
+/// Runs the doctor's checks that apply before a change. Most use facts that the run already has. Nodes whose profile has a CPU layout are
+/// also queried for their CPUs, as far as their mode and Talos version allow.
 /// </summary>
 internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, FactStore latest, RunLog log) : IPreflightCheck
 {
@@ -29,10 +29,10 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
             {
                 log.Notice($"{checkup.Node}: {line}", warning: true);
 
-                // A run of chosen steps, such as a repair, must not stop at what the NIC of a running node refuses already.
+                // A run of selected steps, such as a repair, must not stop because a running node's NIC already rejects XDP.
                 var isBeside = desired.Steps is not null && line.Check == DriverChecks.Xdp.Id && !latest.IsInstalledNow(checkup.Node);
 
-                // A node that went away meanwhile is the affair of the phase that needs it.
+                // If a node has become unreachable, the phase that needs it reports the failure.
                 if (line.Outcome == CheckOutcome.Fail && endsRun.GetValueOrDefault(line.Check) && !isBeside)
                 {
                     failed.Add((checkup.Node, line));

@@ -5,7 +5,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>Adds the lines about their validators to the checkups of nodes.</summary>
+/// <summary>Adds the validator check results to the nodes' results.</summary>
 internal static class ValidatorCheckup
 {
     public static async Task<DoctorReport> AddAsync(RunContext run, DoctorReport report, CancellationToken cancellationToken)
@@ -15,7 +15,7 @@ internal static class ValidatorCheckup
             return report;
         }
 
-        // A blank machine has no validator yet, and one that does not answer has a line that says so.
+        // Skip blank machines, which have no validator yet, and unreachable nodes, which already have a result that says so.
         var nodes = await InParallel.SelectAsync(
             [.. run.Desired.Spec.Nodes.Where(node => report.Nodes.Any(checkup => checkup.Node == node.Name && checkup.Talos is not null))],
             async (node, token) =>
@@ -34,7 +34,7 @@ internal static class ValidatorCheckup
         return Add(report, await ValidatorSurvey.AskAsync(run, running, cancellationToken), _ => false);
     }
 
-    /// <param name="isExplained">Tells whether the verdict says why a validator does not work.</param>
+    /// <param name="isExplained">Returns true if the overall verdict already explains why a validator does not work.</param>
     public static DoctorReport Add(DoctorReport report, IEnumerable<ValidatorReport> validators, Func<ValidatorReport, bool> isExplained)
     {
         var lines = (

@@ -2,13 +2,13 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Evidence.Answers;
 
-/// <summary>A node as Hubble's relay sees it: <c>hubble list nodes -o json</c>.</summary>
-/// <param name="Name">Without the cluster's name before it.</param>
-/// <param name="SeenFlows">Null when the relay does not tell.</param>
+/// <summary>A node as reported by Hubble Relay in <c>hubble list nodes -o json</c>.</summary>
+/// <param name="Name">The node's name, without the cluster name prefix.</param>
+/// <param name="SeenFlows">The number of flows seen; null if the relay does not report it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HubbleNode(string Name, bool IsConnected, string? State, long? SeenFlows)
 {
-    /// <summary>Null for what is no list of nodes.</summary>
+    /// <summary>Parses the command's output; null if it is not a list of nodes.</summary>
     public static IReadOnlyList<HubbleNode>? Read(string text) => JsonAnswer.Read<IReadOnlyList<HubbleNode>>(text, answer =>
         {
             var nodes = answer.IsList ? answer : answer["nodes"];

@@ -22,7 +22,7 @@ internal static class CiliumCriteria
         new("cilium.settings", "All Cilium agents run with the release's settings", JudgeSettings)
         {
             ReadsSettings = true,
-            // The spec's values may leave the agents' restart to an operator.
+            // The spec's Cilium values may leave restarting the agents to the operator.
             AfterRun = _ => Weight.Warns,
         },
         new("cilium.connected", "All nodes reach each other", answers =>
@@ -42,7 +42,7 @@ internal static class CiliumCriteria
         new("cilium.kube-proxy", "Cilium serves all Services; kube-proxy is gone", UnlessKubeProxyStays(JudgeReplacement)),
         new("cilium.iptables", "No iptables rule of kube-proxy or for NAT is left", UnlessKubeProxyStays(JudgeIptables))
         {
-            // Only a later reboot removes kube-proxy's rules, and a VPN brings NAT of its own.
+            // kube-proxy's rules remain until the next reboot, and a VPN adds its own NAT rules.
             AfterRun = _ => Weight.Warns,
         },
         new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading) { ReadsSettings = true },
@@ -54,7 +54,7 @@ internal static class CiliumCriteria
         },
     ];
 
-    /// <summary>Skips a criterion in a cluster that was imported with kube-proxy, where its fix would break Services.</summary>
+    /// <summary>Skips a criterion in a cluster that was imported with kube-proxy, where the criterion's fix would break Services.</summary>
     public static Func<ClusterAnswers, IEnumerable<Proof>> UnlessKubeProxyStays(Func<ClusterAnswers, IEnumerable<Proof>> judge) =>
         answers =>
             OtherNetworking.KeepsKubeProxy(answers.Desired)
@@ -303,7 +303,7 @@ internal static class IptablesJudge
         return masquerades ? Verdict.NotApplicable("nftables has no rules for Services") : Verdict.Pass("nftables has no other NAT chains");
     }
 
-    /// <param name="masquerades">The spec asks Cilium for NAT in iptables.</param>
+    /// <param name="masquerades">True if the spec selects iptables masquerading.</param>
     public static Verdict Judge(IReadOnlyList<IptablesRule> rules, bool masquerades = false)
     {
         var forbidden = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && (!masquerades || IsFlannel(rule.Chain)))).ToList();

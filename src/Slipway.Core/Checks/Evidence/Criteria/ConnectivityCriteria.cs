@@ -5,7 +5,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Connections work, tried by short-lived pods.</summary>
+/// <summary>Criteria for connectivity, tested from short-lived pods.</summary>
 internal static class ConnectivityCriteria
 {
     private const string Routes =
@@ -37,7 +37,7 @@ internal static class ConnectivityCriteria
         ),
     ];
 
-    /// <summary>Null when pods were placed, or were meant to be.</summary>
+    /// <summary>Returns a "skipped" proof if probe pods were not requested; otherwise null.</summary>
     public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) => answers.Probes is null ? [SkipWithoutProbes()] : null;
 
     public static Proof SkipWithoutProbes() => Proof.From(null, Verdict.Skipped("this needs probe pods, which --passive leaves out"));
@@ -45,7 +45,7 @@ internal static class ConnectivityCriteria
     private static IEnumerable<Proof>? WithoutOthers(ClusterAnswers answers) =>
         answers.Desired.Spec.Nodes.Count == 1 ? [Proof.From(null, Verdict.NotApplicable("the cluster has one node"))] : null;
 
-    /// <summary>In words, with the time that it took.</summary>
+    /// <summary>Describes a probe's outcome, with the response time.</summary>
     public static string Describe(AnswerReport answer) =>
         answer.Outcome switch
         {

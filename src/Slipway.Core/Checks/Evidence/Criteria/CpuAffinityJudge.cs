@@ -1,6 +1,6 @@
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Judges whether validators have CPUs of their own, by the CPUs that their processes may use.</summary>
+/// <summary>Checks that validators have exclusive CPUs, based on the CPU affinity of their processes.</summary>
 internal static class CpuAffinityJudge
 {
     public static IEnumerable<Proof> Judge(ClusterAnswers answers)
@@ -12,7 +12,7 @@ internal static class CpuAffinityJudge
         var notMeasured = Verdict.Skipped("not measured: no validator of Slipway's runs; see 'slipway validator status'");
         List<Proof> proofs =
         [
-            // A layout that does not fit its machine fails the criterion, but one that fits proves nothing.
+            // A layout that does not fit its machine fails the criterion, but a layout that fits does not prove it.
             .. DoctorProofs.Find(answers with { Nodes = divided }, "cpu.layout").Where(proof => proof.Outcome > EvidenceOutcome.Proven),
             .. Proof.PerNode(running, node => node.ValidatorCpus!, (node, placement) => Judge(specs[node.Node], placement)),
             .. Proof.Group(idle.Select(node => (node.Node, (string?)null, notMeasured))),
@@ -49,7 +49,7 @@ internal static class CpuAffinityJudge
             return Verdict.Fail($"kubelet keeps {exclusive.Count} CPUs for the validator, but its pod requests {requested}", restart);
         }
 
-        // A few CPUs may be missing: Agave takes those of its XDP threads from its other threads.
+        // The mask may lack a few CPUs, because Agave removes the CPUs of its XDP threads from the affinity of its other threads.
         return Verdict.PassIf(
             allowed.Count * 2 >= requested,
             $"{runs}: {allowed.Count} of the {requested} that kubelet keeps for it alone",

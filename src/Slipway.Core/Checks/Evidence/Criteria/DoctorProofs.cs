@@ -7,7 +7,7 @@ internal static class DoctorProofs
 {
     private const string Command = "slipway doctor";
 
-    /// <param name="checks">Ids, such as <c>link.mtu</c>.</param>
+    /// <param name="checks">The IDs of the checks, such as <c>link.mtu</c>.</param>
     public static IEnumerable<Proof> Find(ClusterAnswers answers, params string[] checks) =>
         Find(answers, lines => Judge(lines, CheckOutcome.Fail, CheckOutcome.Warn), checks);
 

@@ -67,7 +67,9 @@ internal static class FilterCriteria
             node.Checks.FirstOrDefault(line => line is { Check: FilterChecks.Id, Subject: null, Outcome: CheckOutcome.Fail });
     }
 
-    /// <summary>An agent that is stopped or unwanted yields no samples, so its state is taken from the node's observation.</summary>
+    /// <summary>
+    /// Checks that the filter drops floods. A stopped or disabled agent yields no samples, so its state comes from the node's observation.
+    /// </summary>
     private static IEnumerable<Proof> JudgeProtection(ClusterAnswers answers)
     {
         var spec = answers.Desired.Spec;
@@ -92,7 +94,10 @@ internal static class FilterCriteria
                 Step = protection.Step,
             };
 
-    /// <summary>An old agent that has its mode and only waits for a stake table is as the spec asks, so it does not fail.</summary>
+    /// <summary>
+    /// Checks one node's protection. An older agent that is in the right mode and only waits for a stake table matches the spec, so it does
+    /// not fail.
+    /// </summary>
     private static Verdict JudgeProtection(ClusterSpec spec, NodeSpec node, FilterStatus status)
     {
         var protection = status.DecideProtection().WithStep(spec, node);
@@ -160,7 +165,9 @@ internal static class FilterCriteria
         static double Received(FilterStatus status) => status.Guarded.Sum(link => (double)link.RxPackets);
     }
 
-    /// <summary>A status can show that priority cannot work. Only a trial shows that it does.</summary>
+    /// <summary>
+    /// Checks that staked senders have priority. The agent's status can only disprove this; proving it takes a load test.
+    /// </summary>
     private static IEnumerable<Proof> JudgePriorities(ClusterAnswers answers)
     {
         if (answers.Desired.Spec.Xdp is { Mode: not FilterMode.Off, Stake: null })
@@ -232,12 +239,12 @@ internal static class FilterCriteria
 
     private static Verdict JudgeDrops(ClusterSpec spec, NodeSpec node, FilterStatus last)
     {
-        // Malformed packets and banned sources are dropped without any limit.
+        // Count only rate limit drops. Malformed packets and banned sources are dropped regardless of rate limits.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         return last.Mode switch
         {
-            // Scripts rely on this failure. Its cause and its fix are reported only once, with the filter's protection.
+            // Scripts rely on this failure. Its cause and fix are reported only once, under xdp.protection.
             _ when LacksMode(spec, last) => Verdict.Fail("no rate limit is in force", $"fix {Protection} first"),
             _ when !last.DecideProtection().DropsFloods => Verdict.NotApplicable($"no rate limit is in force; {Protection} says why"),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),

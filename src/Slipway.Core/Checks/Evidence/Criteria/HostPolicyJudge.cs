@@ -15,7 +15,7 @@ internal static class HostPolicyJudge
         "wait a minute and repeat; if it stays, no policy selects the node: check its labels with 'kubectl get nodes --show-labels'";
 
     /// <param name="audit">True if audit mode is expected.</param>
-    /// <param name="wanted">Names of policies that the agent's rules have to come from.</param>
+    /// <param name="wanted">The names of the policies that the agent must have loaded.</param>
     public static Verdict Judge(IReadOnlyList<EndpointPolicy> endpoints, bool audit, IReadOnlyList<string> wanted)
     {
         if (endpoints.FirstOrDefault(endpoint => endpoint.IsHost) is not { } host)

@@ -10,7 +10,7 @@ internal static class ObservabilityCriteria
     [
         new("hubble.flows", "Hubble shows the flows of all nodes", JudgeRelay)
         {
-            // If every node is connected, only flows are missing: without traces a quiet cluster has none.
+            // If every node is connected, the failure is only missing flows, which is normal for a quiet cluster without trace events.
             AfterRun = answers =>
                 answers.MayLackPods || answers.HubbleNodes.Value?.Count(node => node.IsConnected) >= answers.Nodes.Count
                     ? Weight.Warns
@@ -83,7 +83,9 @@ internal static class ObservabilityCriteria
         }
     }
 
-    /// <summary>Without traces, a node has no flows until a policy judges a connection there or a packet is dropped.</summary>
+    /// <summary>
+    /// True if trace events are enabled. Without them, a node has no flows until it issues a policy verdict or drops a packet.
+    /// </summary>
     private static bool HasTraceEvents(ClusterAnswers answers) =>
         new ValueReader(answers.Desired.CiliumValues).Flag(EventValues.Traces, true);
 

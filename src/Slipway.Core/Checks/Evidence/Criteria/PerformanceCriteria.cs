@@ -28,7 +28,7 @@ internal static class PerformanceCriteria
         new("performance.dsr", "Replies go straight back to the client (DSR)", CiliumCriteria.UnlessKubeProxyStays(JudgeReplies)),
         new("performance.bandwidth-manager", "The bandwidth manager paces all NICs (fq)", JudgeQueues)
         {
-            // If the manager runs, only a queue lacks fq: Cilium gives new queues theirs later.
+            // If the bandwidth manager runs, the failure is only a queue without fq. Cilium sets fq on new queues later.
             AfterRun = answers =>
                 answers.Nodes.Any(node => node.Status.Value is { BandwidthDevices.Count: 0 }) ? Weight.Binds : Weight.Warns,
         },
@@ -44,7 +44,9 @@ internal static class PerformanceCriteria
             status => Verdict.PassIf(status.SocketLoadBalancing, $"socketLB: {(status.SocketLoadBalancing ? "enabled" : "disabled")}", Fix)
         );
 
-    /// <summary>One CPU is enough for the packets of a node without a validator; 'slipway doctor' still warns of it.</summary>
+    /// <summary>
+    /// Checks the receive queues. One queue is enough for a node without a validator, although 'slipway doctor' still warns about it.
+    /// </summary>
     private static IEnumerable<Proof> JudgeReceivers(ClusterAnswers answers)
     {
         const string Check = "link.queues";
@@ -169,7 +171,7 @@ internal static class PerformanceCriteria
                     .Distinct(),
             ];
 
-        // From Cilium 1.20 on, a bond's members get fq in its place (cilium/cilium#45370).
+        // From Cilium 1.20 on, fq is set on a bond's members instead of the bond (cilium/cilium#45370).
         IEnumerable<string> FindSenders(string device) =>
             ListKinds(device) is not ["fq"] && node.Links.FirstOrDefault(link => link.Name == device) is { Kind: "bond" } bond
                 ? node.Links.Where(bond.RestsOn).Select(member => member.Name).DefaultIfEmpty(device)

@@ -59,7 +59,10 @@ internal static class SecurityCriteria
         return JudgeHosts(answers, validators, audit: false).Concat(Proof.PerNode(validators, node => node.Refused, JudgeDrops));
     }
 
-    /// <summary>The endpoint's mode is only a setting. Drops of packets for pods show nothing about the node's own policy.</summary>
+    /// <summary>
+    /// Checks that the host policy has dropped packets. The endpoint's mode is only a setting, and drops of pod traffic say nothing about
+    /// the host policy.
+    /// </summary>
     private static Verdict JudgeDrops(FlowLog log)
     {
         var drops = log.Flows.Count(flow => flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true, Destination.Entity: "host" });
@@ -80,7 +83,10 @@ internal static class SecurityCriteria
             ?? RpcJudge.Judge(Validators(answers).First().Node, answers.Probes!);
     }
 
-    /// <summary>A name that nobody can resolve proves nothing, so an unrestricted pod looks it up too.</summary>
+    /// <summary>
+    /// Checks that Jupiter's pods cannot resolve a forbidden name. An unrestricted pod looks it up too, because a name that never resolves
+    /// proves nothing.
+    /// </summary>
     private static IEnumerable<Proof> JudgeDns(ClusterAnswers answers)
     {
         const string InAudit = "in audit mode all names are resolved";

@@ -12,7 +12,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
     private const string OverflowPod = "overflow";
     private const string SenderPod = "stranger";
 
-    /// <param name="readProgram">Gives slipway-probe.</param>
+    /// <param name="readProgram">Returns the slipway-probe binary.</param>
     public async Task<Answer<GuardTrial>> RunAsync(
         NodeSpec node,
         Func<CancellationToken, Task<byte[]>> readProgram,
@@ -53,7 +53,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
 
             var hasQuarantine = spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null;
             var load = PriorityTrial.PlanLoad(tables, address, hasQuarantine);
-            // Packet loss arms the guard only during the load, so both run at the same time.
+            // The guard is armed only while packets are being lost, so generate the overflow and the test load at the same time.
             var overflow =
                 before!.Mode == FilterMode.Guard
                     ? CountAsync(probes, OverflowPod, GuardTrial.Overflow(spec.Policies))
@@ -68,7 +68,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
                 return NotMeasured(problem);
             }
 
-            // The planned load consists of datagrams. Without one, the pod has opened connections instead.
+            // With a planned load, the count is of datagrams. Without a planned load, it is of connection attempts.
             var trial = load is null
                 ? new GuardTrial(before, after, sent) { Overflowed = overflowed }
                 : new GuardTrial(before, after, 0) { Datagrams = sent, Overflowed = overflowed };
@@ -93,7 +93,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
         Answer<GuardTrial> NotMeasured(string? why) => new(Command(), null, $"not measured: {why}");
     }
 
-    /// <summary>Waits for a status that was written after this call: the present one may be seconds old.</summary>
+    /// <summary>Waits for a status that is written after this call, because the current status may be several seconds old.</summary>
     private async Task<(FilterStatus? Status, string? Problem)> ReadNextStatusAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var sampler = new FilterStatusSampler(fleet, time);

@@ -9,7 +9,7 @@ internal sealed class NftablesReader(ICluster kubernetes, IFacts latest, TimePro
 {
     private const string Command = "slipway-probe nftables";
 
-    /// <summary>Each pod gets a copy of the program through the API server.</summary>
+    /// <summary>Limits concurrency, because each pod receives a copy of the probe binary through the API server.</summary>
     private const int NodesAtOnce = 16;
 
     /// <returns>An answer for each node that is Ready, by its name in the spec.</returns>

@@ -33,9 +33,9 @@ internal sealed class NodesConnected(
         new(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
     /// <summary>
-    /// How old a result can be. An agent spreads a round of probes over one interval, and shows the results when the next round begins.
-    /// The interval is a minute up to Cilium 1.16. Since then it grows with the logarithm of the addresses, of which a node has two for
-    /// each family (Cilium: pkg/health/server/prober.go). A probe that gets no answer takes up to a minute more.
+    /// The maximum age of a probe result. An agent spreads a round of probes over one interval, and publishes the results when the next
+    /// round begins. Up to Cilium 1.16 the interval is one minute. In later versions it grows with the logarithm of the number of
+    /// addresses, two per node and IP family (Cilium: pkg/health/server/prober.go). An unanswered probe takes up to one more minute.
     /// </summary>
     public TimeSpan Patience
     {
@@ -103,7 +103,7 @@ internal sealed class NodesConnected(
     /// <summary>Lists the paths to ready nodes whose probe has failed or is still pending.</summary>
     private List<ProbedPath> FindUnconfirmedPaths(NodeHealth[] answers)
     {
-        // A node that is down, or has left the spec, is no fault of the network.
+        // Ignore nodes that are down or no longer in the spec, because they do not indicate a network problem.
         var targets = desired.ActiveNodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
         var paths =
             from answer in answers
@@ -162,7 +162,7 @@ internal sealed class NodesConnected(
         }
         catch (SlipwayException)
         {
-            // This machine's clock is the next best.
+            // Fall back to this machine's clock.
         }
 
         var nodeNow = reading is not null && (now < reading.Earliest || now > reading.Latest) ? reading.Earliest : now;

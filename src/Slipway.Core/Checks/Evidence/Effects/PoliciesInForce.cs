@@ -5,8 +5,8 @@ using Slipway.Core.Policies.Effects;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>
-/// Run condition: policies are enforced on the nodes that they select. Ready agents and valid policies do not show it:
-/// a node is open to all for some seconds longer.
+/// Run condition that waits until network policies are enforced on the nodes that they select. Ready agents and valid policies are not
+/// enough: a node accepts all traffic for several more seconds.
 /// </summary>
 internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpoints, DesiredState desired, IFacts latest)
 {
@@ -14,14 +14,18 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
 
     public static PoliciesInForce For(RunContext run) => new(run.Kubernetes, AgentConditions.For(run), run.Wanted, run.Facts);
 
-    /// <summary>After a change, the phase of the policies has seen them loaded already.</summary>
+    /// <summary>Creates the conditions. If the run changed policies, the policies phase has already checked that they are loaded.</summary>
     public IEnumerable<Condition> Create() => Create(Expected).Concat(endpoints.HasChanges ? [] : endpoints.CreateLoaded());
 
-    /// <summary>Comes after <see cref="Create()"/>, whose failure says more about a node's own endpoint.</summary>
+    /// <summary>
+    /// Creates the conditions for all endpoints. Check them after those of <see cref="Create()"/>, which report a failed host endpoint in
+    /// more detail.
+    /// </summary>
     public IEnumerable<Condition> CreateForAllEndpoints() => endpoints.CreateRebuilt();
 
     /// <summary>
-    /// For a cluster with pending changes: the policies that it has now must hold on its ready nodes. Empty while the mode is to change.
+    /// Creates the conditions for a cluster with pending changes: its current policies must be in force on its ready nodes. Returns none
+    /// while a switch to or from audit mode is pending.
     /// </summary>
     public IEnumerable<Condition> CreateForLive(Plan pending)
     {
@@ -69,7 +73,8 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     }
 
     /// <summary>
-    /// A run does not wait for what it leaves alone: a policy that is not there yet, and a mode that the release does not have yet.
+    /// Returns the state to wait for. It excludes changes outside the run's scope: policies that do not exist yet, and a mode that the
+    /// release does not have yet.
     /// </summary>
     private DesiredState Expected() =>
         desired with
@@ -89,7 +94,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     {
         if (await kubernetes.NotReadyReasonAsync(cancellationToken) is { } away)
         {
-            // No node is to blame for what nobody could ask.
+            // The Kubernetes API is unavailable, so do not attribute the failure to a node.
             return Verdict.Waiting(away);
         }
 
@@ -99,7 +104,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
             agents,
             async (pair, token) =>
             {
-                // A run for some nodes does not end 'slipway policy audit', so it does not wait for that.
+                // A run for selected nodes does not end 'slipway policy audit', so expect audit mode on those nodes.
                 var counts = audit || (desired.Scope is not null && latest.Cluster.SwitchedToAudit.Contains(pair.Node.Name));
                 var wanted = GuardedNodes.PoliciesOf(expected, pair.Node.Name);
                 var proof = Proof.From(await pair.Agent.AskHostAsync(token), host => HostPolicyJudge.Judge(host, counts, wanted));

@@ -26,8 +26,8 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 
     private string ClusterName => $"kubernetes.default.svc.{desired.Spec.Network.DnsDomain}";
 
-    /// <param name="readProgram">Gives slipway-probe.</param>
-    /// <param name="agents">To ask Hubble on the validators' nodes.</param>
+    /// <param name="readProgram">Returns the slipway-probe binary.</param>
+    /// <param name="agents">The Cilium agents through which Hubble is queried on the validator nodes.</param>
     public async Task<ProbeAnswers> RunAsync(
         Func<CancellationToken, Task<byte[]>> readProgram,
         IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
@@ -115,7 +115,9 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         return pods;
     }
 
-    /// <summary>Tries each validator's node, and Jupiter's pod: its policy exists without any validator.</summary>
+    /// <summary>
+    /// Makes a denied connection to each validator node, and to the Jupiter probe pod, whose policy exists even without a validator.
+    /// </summary>
     private async Task<IReadOnlyList<RefusalTrace>> TraceRefusalsAsync(
         ProbePods probes,
         NodeSpec jupiterNode,
@@ -177,7 +179,10 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         };
     }
 
-    /// <summary>With a tunnel, a reply to another node may take a different path than a reply to an external client.</summary>
+    /// <summary>
+    /// True for DSR with native routing. With a tunnel, a reply to another node may take a different path than a reply to an external
+    /// client.
+    /// </summary>
     private bool UsesNativeDsr() =>
         PodRouting.For(desired.Spec, desired.CiliumValues) is { UsesDsr: true, IsTunnel: false }
         && !OtherNetworking.KeepsKubeProxy(desired);
@@ -275,7 +280,10 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         }
     }
 
-    /// <summary>The agent shares the node's network, so it also finds a validator that Slipway did not deploy.</summary>
+    /// <summary>
+    /// Finds out why the RPC port refused a connection. The query runs in the Cilium agent on the host network, so it also finds a
+    /// validator that Slipway did not deploy.
+    /// </summary>
     private async Task<RpcRefusal> ExplainRefusalAsync(AgentQueries agent, CancellationToken cancellationToken)
     {
         var inside = new ValidatorRpc(new ClientShell(kubernetes, set: null, _ => Task.FromResult(agent)), desired.Spec.Policies, time);

@@ -6,9 +6,9 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Makes a connection that policies refuse, and looks for it in Hubble's buffer and in the flow log's file.</summary>
+/// <summary>Makes a connection that network policies deny, and looks for it in Hubble's buffer and in the flow log file.</summary>
 /// <param name="source">The address of the pod in which <paramref name="run"/> runs a command.</param>
-/// <param name="file">Null when no file keeps all refused flows.</param>
+/// <param name="file">The flow log file; null if no file records all denied flows.</param>
 internal sealed class RefusalTracer(
     IPAddress source,
     Func<ProbeCommand, CancellationToken, Task<Answer<AnswerReport>>> run,
@@ -16,17 +16,17 @@ internal sealed class RefusalTracer(
     TimeProvider time
 )
 {
-    /// <summary>The port of the discard service. Audit mode lets the connection in, and there it disturbs no program.</summary>
+    /// <summary>The port of the discard service. Audit mode allows the connection, and on this port it disturbs no program.</summary>
     private const int Port = 9;
 
-    /// <summary>Hubble reports a flow a moment later, and its rate limit may lose one.</summary>
+    /// <summary>Retries are needed because Hubble reports flows with a delay, and its rate limit may drop a flow.</summary>
     private const int Attempts = 4;
 
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan s_podLife = TimeSpan.FromSeconds(ProbeMarks.LongestSeconds);
 
-    /// <param name="address">That of the node, or of a pod on it.</param>
+    /// <param name="address">The address of the node, or of a pod on it.</param>
     public async Task<RefusalTrace> TraceAsync(string node, AgentQueries agent, IPAddress address, CancellationToken cancellationToken)
     {
         var target = new IPEndPoint(address, Port);

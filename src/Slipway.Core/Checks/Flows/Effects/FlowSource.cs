@@ -9,8 +9,8 @@ using Slipway.Core.Evidence.Effects;
 namespace Slipway.Core.Flows.Effects;
 
 /// <summary>
-/// Asks the Cilium agent of each node for refused packets. Works without the relay, and tells which nodes gave no answer. The first call
-/// reads the flow log where there is one, and tells what it covers; later calls return what is new in Hubble's buffer.
+/// Queries each node's Cilium agent for denied packets, without Hubble Relay, and reports the nodes that did not respond. The first call
+/// reads the flow log, if there is one, and reports the time span that it covers. Later calls return the new flows in Hubble's buffer.
 /// </summary>
 /// <param name="nodes">Names of the nodes to ask.</param>
 /// <param name="back">How far the first call looks back, by the nodes' clocks.</param>
@@ -20,7 +20,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
     private const int MaxFlows = 2000;
 
-    /// <summary>More than the 40 MB that Slipway gives the flow log.</summary>
+    /// <summary>Enough pages to read more than the 40 MB that Slipway allots to the flow log.</summary>
     private const int MaxPages = 6;
 
     private readonly Dictionary<string, DateTimeOffset> _newest = new(StringComparer.Ordinal);
@@ -30,7 +30,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Values of Cilium's chart, which say where the flow log is.</summary>
     internal JsonObject Values { get; init; } = [];
 
-    /// <summary>For how long the policies have been as they are; null where that does not limit what is covered.</summary>
+    /// <summary>The time since the policies last changed, which limits the coverage; null for no such limit.</summary>
     internal FlowReach? Judged { get; init; }
 
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)
@@ -95,7 +95,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         return new NodeFlows(node, log.Flows, [.. gaps, .. missing], coverage);
     }
 
-    /// <summary>Reads from the newest flow backwards: the whole log is too large for one answer.</summary>
+    /// <summary>Reads the flow log in pages from the newest flow backwards, because the whole log is too large for one response.</summary>
     private async Task<Answer<Reading>> ReadLogAsync(FlowLogFile file, AgentQueries agent, CancellationToken cancellationToken)
     {
         var answer = await agent.RunAsync(file.Ask(back, null), FlowLogFile.Read, cancellationToken);
@@ -157,7 +157,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <returns>The time between the oldest and the newest flow of any verdict; zero when unknown.</returns>
     private static async Task<TimeSpan> MeasureBufferAsync(AgentQueries agent, CancellationToken cancellationToken)
     {
-        // The newest first: the buffer moves on between the two questions.
+        // Query the newest flow first, because the buffer advances between the two queries.
         var newest = await AskAsync("--last");
         var oldest = await AskAsync("--first");
         return newest - oldest ?? TimeSpan.Zero;
@@ -183,21 +183,21 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 
     private sealed record Reading(string Source, FlowLog Log, FlowReach? Reach);
 
-    /// <param name="Flows">Null when the node gave no answer.</param>
+    /// <param name="Flows">The node's flows; null if the node did not respond.</param>
     private sealed record NodeFlows(string Node, IReadOnlyList<Flow>? Flows, IReadOnlyList<FlowGap> Gaps, FlowCoverage? Coverage = null);
 }
 
-/// <param name="Silent">Nodes that gave no answer.</param>
+/// <param name="Silent">The number of nodes that did not respond.</param>
 /// <param name="Notes">Missing data, with reasons.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes)
 {
-    /// <summary>The same as <see cref="Notes"/>.</summary>
+    /// <summary>The entries of <see cref="Notes"/> in structured form.</summary>
     internal IReadOnlyList<FlowGap> Gaps { get; init; } = [];
 
-    /// <summary>One for each node that answered; empty after the first call.</summary>
+    /// <summary>The coverage of each node that responded. Only the first call fills it.</summary>
     internal IReadOnlyList<FlowCoverage> Coverage { get; init; } = [];
 
-    /// <summary>The span that all nodes which answered cover.</summary>
+    /// <summary>The time span that is covered on every node that responded.</summary>
     internal TimeSpan Covered => TimeSpan.FromSeconds(Coverage.Select(node => node.Seconds).DefaultIfEmpty().Min());
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Flows.Effects;
 
-/// <summary>Flows show what today's policies would refuse only for the time in which those policies have judged them.</summary>
+/// <summary>Finds how long the current policies have been in place. Older flows do not show what these policies would deny.</summary>
 internal static class PolicyAge
 {
     /// <returns>The time since the last change of any of the policies; null when the spec has none.</returns>
@@ -23,7 +23,10 @@ internal static class PolicyAge
         return ages.MinBy(age => age.Span);
     }
 
-    /// <summary>The API server notes when each manager last changed the object. Cilium writes only its status.</summary>
+    /// <summary>
+    /// Computes a policy's age from managedFields, where the API server records each manager's last change. Cilium writes only the status,
+    /// which is ignored.
+    /// </summary>
     public static FlowReach Judge(ManifestId id, JsonObject? live, DateTimeOffset now)
     {
         if (live is null)

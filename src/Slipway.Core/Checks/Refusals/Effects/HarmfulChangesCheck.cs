@@ -6,7 +6,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Refusals.Effects;
 
-/// <summary>Refuses what the running cluster would not survive.</summary>
+/// <summary>Preflight check that refuses changes that would break the running cluster.</summary>
 internal sealed class HarmfulChangesCheck(
     NodeFacts nodeFacts,
     KubernetesFacts api,
@@ -56,7 +56,7 @@ internal sealed class HarmfulChangesCheck(
         ThrowIfRefused();
     }
 
-    /// <summary>A plan has gathered those facts already.</summary>
+    /// <summary>Checks without querying, because the plan has already gathered the facts.</summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
     {
         ThrowIfRefused();
@@ -65,7 +65,9 @@ internal sealed class HarmfulChangesCheck(
 
     public void ThrowIfRefused() => ThrowIfAny(desired, latest);
 
-    /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>
+    /// <exception cref="SlipwayException">
+    /// A change is refused (reason Unsafe). The details describe the first refusal, and the message lists all of them.
+    /// </exception>
     public static void ThrowIfAny(DesiredState desired, IFacts latest)
     {
         var observed = latest.Snapshot();
@@ -73,7 +75,7 @@ internal sealed class HarmfulChangesCheck(
         var refused = desired.Spec.Nodes.Where(node => refusals.Any(refusal => refusal.Nodes.Contains(node.Name)));
         var misplaced = NodeCondition.DecideAll(desired.Spec, refused, observed).FirstOrDefault(HasOtherRunningMachine);
 
-        // A node's config was compared with another node's machine, so the differences are only a symptom.
+        // If a node's address leads to another node's machine, report only that. The config differences are a symptom of it.
         ThrowIfAny(misplaced is null ? refusals : [DescribeMisplaced(misplaced)]);
 
         bool HasOtherRunningMachine(NodeCondition condition) =>
@@ -95,7 +97,7 @@ internal sealed class HarmfulChangesCheck(
             Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,
             Expected = first.Expected,
             Found = first.Found,
-            // A hint may end with a patch that is to be copied.
+            // Put the fixed text first, because a hint may end with a patch that the operator copies.
             Step = steps.Aggregate((all, next) => all.Or(next, " And: ")).After("nothing was changed"),
         };
     }

@@ -12,9 +12,9 @@ public static class SupportBundle
 {
     private const string Missing = "MISSING.txt";
 
-    /// <returns>Bytes of the file.</returns>
-    /// <param name="folder">Name of the one folder in it.</param>
-    /// <exception cref="SlipwayException">LocalState: it cannot be written, or is there already.</exception>
+    /// <returns>The size of the file in bytes.</returns>
+    /// <param name="folder">The name of the archive's top-level folder.</param>
+    /// <exception cref="SlipwayException">The file cannot be written or already exists (reason LocalState).</exception>
     public static long Write(string path, string folder, IReadOnlyList<SupportItem> items, DateTimeOffset now)
     {
         try

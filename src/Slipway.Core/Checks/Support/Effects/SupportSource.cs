@@ -7,26 +7,28 @@ using Slipway.Core.Troubles.Effects;
 
 namespace Slipway.Core.Support.Effects;
 
-/// <summary>Asks nodes, Kubernetes and Cilium's agents for what somebody needs who was not there.</summary>
+/// <summary>Collects diagnostic data for a support bundle from the nodes, Kubernetes and the Cilium agents.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
 {
     private const int LogLines = 20_000;
 
-    /// <summary>Masking takes a log's size several times in memory, and a CPU.</summary>
+    /// <summary>Limits concurrency, because masking secrets in a log uses one CPU and several times the log's size in memory.</summary>
     private const int LogsAtOnce = 2;
 
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(30);
 
     private long _gathered;
 
-    /// <summary>Characters in all files together: it must fit into a ticket, and into memory.</summary>
+    /// <summary>
+    /// The maximum number of characters in all files together. The bundle must fit into a support ticket and into memory.
+    /// </summary>
     public long MostText { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The rest belongs to logs.</summary>
+    /// <summary>The size budget for query results. The rest is reserved for logs.</summary>
     private long MostAnswers => MostText / 2;
 
-    /// <summary>No Secrets among them.</summary>
+    /// <summary>The Kubernetes kinds to collect. Secrets are deliberately excluded.</summary>
     private static readonly (string ApiVersion, string Kind)[] s_kinds =
     [
         ("v1", "Node"),
@@ -42,7 +44,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         ("networking.k8s.io/v1", "NetworkPolicy"),
     ];
 
-    /// <summary>Pods that serve all nodes. The others matter only to their own.</summary>
+    /// <summary>Name prefixes of the pods that serve the whole cluster. Other pods are collected only for the selected nodes.</summary>
     private static readonly string[] s_shared = ["cilium-operator", "hubble", "coredns"];
 
     private static readonly string[] s_files =
@@ -71,7 +73,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         ("endpoints.json", ["cilium-dbg", "endpoint", "list", "-o", "json"]),
     ];
 
-    /// <summary>Returns each failure as an item with its reason.</summary>
+    /// <summary>Collects the items. A failed query becomes an item with the reason.</summary>
     public async Task<IReadOnlyList<SupportItem>> GatherAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         var items = new List<SupportItem>();
@@ -119,7 +121,9 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         return [.. items, .. read.SelectMany(ofNode => ofNode)];
     }
 
-    /// <summary>Short, informative items from all nodes come first, because there may be no room for the rest.</summary>
+    /// <summary>
+    /// Lists the queries. Short, informative items from all nodes come first, because the size budget may not cover the rest.
+    /// </summary>
     private List<Wanted> Answers(IReadOnlyList<NodeSpec> nodes, IReadOnlyList<ClusterPod> agents)
     {
         return
@@ -148,7 +152,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
     )
     {
         var files = nodes.Zip(await InParallel.SelectAsync(nodes, FindLogsAsync, cancellationToken)).ToList();
-        // Kubernetes would send the same once more, and tells nothing of an agent that has just died.
+        // Prefer the agent's log files on the node. Kubernetes would return the same log, and has none for an agent that has just died.
         var told = files.Where(found => found.Second.Count > 0).Select(found => found.First.Name).ToHashSet();
         var others =
             from pod in pods
@@ -207,7 +211,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         }
         catch (SlipwayException)
         {
-            // Every file of this node will say so.
+            // The other files of this node will report the error.
             return [];
         }
     }
@@ -263,7 +267,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
             : throw new SlipwayException(FailureReason.Kubernetes, $"exit code {result.ExitCode}: {result.Error.Trim()}");
     }
 
-    /// <param name="Read">Gets how many characters may stay.</param>
+    /// <param name="Read">Reads the item, given the maximum number of characters to keep.</param>
     private sealed record Wanted(string Path, Func<long, CancellationToken, Task<SupportItem>> Read)
     {
         public Wanted(string path, Func<CancellationToken, Task<string>> read)

@@ -5,7 +5,7 @@ using Slipway.Core.Doctor;
 namespace Slipway.Core.Troubles.Effects;
 
 /// <summary>
-/// Reads the log of Cilium's agent through the Talos API: that works while Kubernetes does not, and keeps the words of an agent that has
+/// Reads the log of Cilium's agent through the Talos API. This works while Kubernetes is down, and includes the log of an agent that has
 /// just died.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -13,7 +13,9 @@ public static partial class AgentLogs
 {
     private const string Started = "Daemon initialization completed";
 
-    /// <summary>Known failures on a node; one line that passes when there are none. A log that cannot be read is a line too.</summary>
+    /// <summary>
+    /// Returns the known failures on a node, or one passing result if there are none. An unreadable log yields an unknown result.
+    /// </summary>
     public static Task<IReadOnlyList<CheckLine>> ExamineAsync(ITalosNode node, CancellationToken cancellationToken) =>
         OrUnknown(async () =>
         {
@@ -32,12 +34,12 @@ public static partial class AgentLogs
             return [agents.Count > 0 ? Healthy() : Unknown("no pod of Cilium has a log on this node")];
         });
 
-    /// <summary>For each pod of an agent the logs of its last two starts, the newest first.</summary>
+    /// <summary>Finds the logs of the last two starts of each agent pod, newest first.</summary>
     public static async Task<IReadOnlyList<IReadOnlyList<string>>> FindAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         var pods = (await node.ListFoldersAsync([PodLogs.Folder], cancellationToken)).GetValueOrDefault(PodLogs.Folder) ?? [];
         var agents = pods.Where(name => AgentPod().IsMatch(name)).Select(name => $"{PodLogs.Folder}/{name}").ToList();
-        // The first container asks Kubernetes for the agent's settings. If it cannot, the agent never starts.
+        // The init container 'config' fetches the agent's settings from Kubernetes. If it fails, the agent never starts.
         var folders = await node.ListFoldersAsync(
             [.. agents.Select(pod => $"{pod}/cilium-agent"), .. agents.Select(pod => $"{pod}/config")],
             cancellationToken
@@ -50,7 +52,10 @@ public static partial class AgentLogs
         ];
     }
 
-    /// <summary>The newest file is the last start. While that goes on, the one before shows why there was another.</summary>
+    /// <summary>
+    /// Checks the log of the latest start. If the agent has not finished starting, also checks the previous log, which shows why it
+    /// restarted.
+    /// </summary>
     private static async Task<IReadOnlyList<CheckLine>> ExamineAsync(
         ITalosNode node,
         IReadOnlyList<string> starts,
@@ -103,7 +108,7 @@ public static partial class AgentLogs
 
     private const string Why = "the agent logs why it does not start, and which policies it refuses";
 
-    /// <summary>Not those of the operator or of Envoy.</summary>
+    /// <summary>Matches the agent's pods, but not those of the operator or Envoy.</summary>
     [GeneratedRegex("^kube-system_cilium-[a-z0-9]{5}_")]
     private static partial Regex AgentPod();
 }

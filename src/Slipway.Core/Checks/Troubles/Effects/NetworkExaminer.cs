@@ -5,13 +5,13 @@ using Slipway.Core.Doctor.Effects;
 namespace Slipway.Core.Troubles.Effects;
 
 /// <summary>
-/// A checkup of all that a packet meets on its way: kernel, NIC, filter, and Cilium by its log and by what its agents answer. Each part
-/// answers by itself, because the others may be what is broken.
+/// Checks the whole packet path: kernel, NIC, XDP filter, and Cilium through its log and its agents. Each part is queried independently,
+/// because any other part may be broken.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NetworkExaminer(ITalosFleet fleet, IPods pods)
 {
-    /// <summary>Beginnings of the ids of a node's checks that are about the network or about programs in the kernel.</summary>
+    /// <summary>The ID prefixes of the node checks that concern the network or BPF programs.</summary>
     private static readonly string[] s_subjects =
     [
         "bpf.",
@@ -54,7 +54,7 @@ public sealed class NetworkExaminer(ITalosFleet fleet, IPods pods)
         };
     }
 
-    /// <summary>A node that does not answer has one line for that, whatever was asked.</summary>
+    /// <summary>True for a network check. Unknown results are kept too, because an unreachable node has only that one result.</summary>
     private static bool IsOfNetwork(CheckLine line) =>
         line.Outcome == CheckOutcome.Unknown || s_subjects.Any(subject => line.Check.StartsWith(subject, StringComparison.Ordinal));
 

@@ -8,7 +8,7 @@ using Slipway.Core.Flows.Effects;
 
 namespace Slipway.Core.Troubles.Effects;
 
-/// <summary>Asks the running agents whether traffic gets through: unready agents, and pod traffic that policies deny.</summary>
+/// <summary>Queries the running Cilium agents for traffic problems: unready agents, and pod traffic that policies deny.</summary>
 /// <param name="values">Values of Cilium's chart.</param>
 internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 {
@@ -17,7 +17,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 
     private static readonly TimeSpan s_lookback = TimeSpan.FromMinutes(10);
 
-    /// <returns>Lines of a node have its name as subject.</returns>
+    /// <returns>The check results. A node's results have the node's name as their subject.</returns>
     public async Task<IReadOnlyList<CheckLine>> ExamineAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         try

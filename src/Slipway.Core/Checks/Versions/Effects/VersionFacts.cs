@@ -4,7 +4,10 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Versions.Effects;
 
-/// <summary>Reads which versions run: Talos from the nodes, the rest from kubelets, helm's release and the validators' images.</summary>
+/// <summary>
+/// Reads the running versions: Talos from the nodes, Kubernetes from the kubelets, Cilium from the Helm release, and Agave from the
+/// validators' images.
+/// </summary>
 internal static class VersionFacts
 {
     public static async Task<RunningVersions> GatherAsync(RunContext run, CancellationToken cancellationToken)
@@ -41,7 +44,7 @@ internal static class VersionFacts
             }
 
             var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
-            // An image may have any tag, so one without a version is no gap.
+            // An image may have any tag, so a tag without a version is not reported as unknown.
             seen.AddRange(
                 from set in sets
                 where run.Wanted.ActiveNodes.Any(node => node.Name == set.Node)

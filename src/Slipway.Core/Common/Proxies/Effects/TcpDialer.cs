@@ -8,7 +8,9 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Proxies.Effects;
 
-/// <summary>Opens TCP connections, directly or through a proxy. TLS lies above them, so a proxy can read and change nothing.</summary>
+/// <summary>
+/// Opens TCP connections, directly or through a proxy. TLS runs on top of them, so a proxy can neither read nor change the traffic.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TcpDialer
 {
@@ -80,7 +82,7 @@ public static class TcpDialer
         catch (SocketException error) when (error.SocketErrorCode is SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData)
         {
             socket.Dispose();
-            // The system's words for it, such as "Resource temporarily unavailable", mention no name.
+            // The system's message, such as "Resource temporarily unavailable", does not mention the host name.
             throw new SocketException((int)error.SocketErrorCode, $"DNS gives no address for the name {host}");
         }
         catch
@@ -90,7 +92,7 @@ public static class TcpDialer
         }
     }
 
-    /// <summary>RFC 9110, section 9.3.6, with the login of RFC 7617.</summary>
+    /// <summary>Opens a tunnel with HTTP CONNECT (RFC 9110, section 9.3.6) and Basic authentication (RFC 7617).</summary>
     private static async Task ConnectHttpAsync(Stream stream, ProxyServer proxy, string host, int port, CancellationToken cancellationToken)
     {
         var target = ProxyServer.JoinHostPort(host, port);
@@ -99,7 +101,7 @@ public static class TcpDialer
         var request = $"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\nUser-Agent: slipway\r\n{authorization}\r\n";
         await stream.WriteAsync(Encoding.UTF8.GetBytes(request), cancellationToken);
 
-        // Byte by byte: what follows the header belongs to the tunnel.
+        // Read byte by byte, because any data after the header belongs to the tunnel.
         var header = new List<byte>();
         while (header is not ([.., (byte)'\n', (byte)'\r', (byte)'\n'] or [.., (byte)'\n', (byte)'\n']))
         {
@@ -125,7 +127,7 @@ public static class TcpDialer
         }
     }
 
-    /// <summary>RFC 1928, with the login of RFC 1929.</summary>
+    /// <summary>Opens a tunnel with SOCKS5 (RFC 1928) and password authentication (RFC 1929).</summary>
     private static async Task ConnectSocksAsync(
         Stream stream,
         ProxyServer proxy,
@@ -161,7 +163,7 @@ public static class TcpDialer
             throw NotConnected(proxy, reason, isRefusedByTarget: reply[1] == SocksConnectionRefused);
         }
 
-        // The address and port that the proxy connects from are of no use, but come before the tunnel.
+        // Skip the proxy's bound address and port, which precede the tunnel's data.
         var length = reply[3] switch
         {
             Ipv4 => 4,
