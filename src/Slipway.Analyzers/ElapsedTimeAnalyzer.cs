@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Slipway.Analyzers;
 
 /// <summary>
-/// This analyzer refuses code that measures elapsed time by hand. BannedSymbols.txt cannot do that: all its lines share one rule, which is
-/// off in the folders that have effects.
+/// Rejects code that measures elapsed time manually. BannedSymbols.txt cannot do this, because all its entries share one rule, which is
+/// disabled in the folders that have side effects.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ElapsedTimeAnalyzer : DiagnosticAnalyzer

@@ -20,7 +20,7 @@ namespace Slipway.Cli;
 /// <param name="rehearse">Passed to <see cref="CommandTree.Build"/>.</param>
 public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? rehearse = null)
 {
-    /// <summary>How long a command may take to stop cleanly after Ctrl-C or SIGTERM.</summary>
+    /// <summary>The time that a command has to stop cleanly after Ctrl-C or SIGTERM.</summary>
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(20);
 
     private readonly GlobalOptions _globals = new();
@@ -66,7 +66,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             Output = environment.Out,
             Error = environment.Error,
             EnableDefaultExceptionHandler = false,
-            // StopSignals handles Ctrl-C; the library's handler fails at a second signal.
+            // StopSignals handles Ctrl-C, because the library's handler fails on a second signal.
             ProcessTerminationTimeout = null,
         };
         using var signals = new StopSignals(s_stopTimeout, cancellationToken);
@@ -83,7 +83,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         }
         catch (IOException error) when (FailureReport.IsFullDisk(error))
         {
-            // Help, versions and completions are printed without a command.
+            // Help, version and completion output bypasses a command's error handling, so handle a full disk here.
             using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
             return FailureReport.FromFullDisk(error).Write(output);
         }
@@ -118,7 +118,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
     private static CommandGuess? FindGuessInHelpRequest(ParseResult parsed) =>
         parsed.Action is HelpPage ? CommandGuesses.Find(parsed) : null;
 
-    /// <summary>The command that is called, or whose line is being completed.</summary>
+    /// <summary>Returns the command that is being run or, during shell completion, being completed.</summary>
     private static Command MeantCommand(ParseResult parsed) =>
         (parsed.Action is SuggestAction suggest ? suggest.Parse(parsed) : parsed).CommandResult.Command;
 
@@ -159,8 +159,8 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var context = new CommandContext(parsed, settings, output, environment);
         SimulationWatch.Start(() => output.Message("note: ", "yellow", SimulationMark.Note));
         var exitCode = await ExecuteAsync(command, context, cancellationToken);
-        // Without the file a command uses throwaway secrets, so its error blames certificates or nodes. The excluded commands also run
-        // before the file exists, and report it themselves.
+        // Without the secrets file, a command uses throwaway secrets, and its error misleadingly points at certificates or nodes. The
+        // excluded commands can run before the file exists, and report its absence themselves.
         if (
             exitCode is ExitCodes.Unreachable or ExitCodes.Unsafe
             && command is not (UpCommand or ReadOnlyCommand or DoctorCommand or EtcdRestoreCommand)

@@ -3,7 +3,9 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Cli;
 
-/// <summary>Streams, terminal and variables of the process. A value, so that tests can run whole commands in memory.</summary>
+/// <summary>
+/// The process's streams, terminal and environment variables. Passed as a value so that tests can run whole commands in memory.
+/// </summary>
 public sealed record CliEnvironment
 {
     private const int DefaultWidth = 80;
@@ -37,13 +39,15 @@ public sealed record CliEnvironment
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Wraps the journal of a run, for a host that has to see each effect.</summary>
+    /// <summary>Wraps a run's journal, so that an embedding host can observe each effect.</summary>
     public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
 
-    /// <summary>Loads a spec and connects it to its cluster, for a host that has machines of its own.</summary>
+    /// <summary>Loads a spec and connects to its cluster. An embedding host replaces this to supply its own machines.</summary>
     internal Func<SpecInput, ClusterSession> Sessions { get; init; } = ClusterSession.Load;
 
-    /// <summary>Receives each printed result and failure as a value, for a host that follows the advice in them.</summary>
+    /// <summary>
+    /// Receives each printed result and failure as an object, so that an embedding host can act on the suggested next steps.
+    /// </summary>
     internal Action<object?> Printed { get; init; } = _ => { };
 
     public static CliEnvironment OfProcess()
@@ -69,7 +73,7 @@ public sealed record CliEnvironment
     internal static (int Width, int Height) NormalizeSize(int width, int height) =>
         (width > 0 ? Math.Max(width, MinWidth) : DefaultWidth, height > 0 ? Math.Max(height, MinHeight) : DefaultHeight);
 
-    /// <summary>Upper limit, so that endless input cannot block the command.</summary>
+    /// <summary>Discards pending keystrokes, up to a limit so that endless input cannot block the command.</summary>
     private static void DiscardTypedKeys()
     {
         for (var left = 64 * 1024; left > 0 && Console.KeyAvailable; left--)

@@ -17,7 +17,7 @@ public static class ExitCodes
     /// <summary>A check failed: before the first change, at the end of a run, or in <c>doctor</c>.</summary>
     public const int Preflight = 4;
 
-    /// <summary>A node did not answer, denied access, or could not be trusted.</summary>
+    /// <summary>A node was unreachable, denied access, or could not be trusted.</summary>
     public const int Unreachable = 5;
 
     public const int TimedOut = 6;

@@ -59,7 +59,7 @@ public sealed record GlobalSettings
         };
     }
 
-    // https://no-color.org: present and not empty, whatever its value.
+    // Per https://no-color.org, any non-empty value disables color.
     private static bool Colored(ParseResult parsed, GlobalOptions options, CliEnvironment environment) =>
         !parsed.GetValue(options.NoColor) && NotEmpty(environment.Variable("NO_COLOR")) is null;
 

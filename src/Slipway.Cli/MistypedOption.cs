@@ -4,15 +4,15 @@ using System.CommandLine.Parsing;
 namespace Slipway.Cli;
 
 /// <summary>
-/// An option that the command does not have. The parser takes it for the value of an argument or of the option before it, so
-/// <c>talosconfig --renw</c> would write a file with that name.
+/// Detects an unknown option that the parser consumed as the value of an argument or of the preceding option. Otherwise <c>talosconfig
+/// --renw</c> would write a file with that name.
 /// </summary>
 internal static class MistypedOption
 {
-    /// <summary>Null when there is none. <c>-</c> is standard input, and what follows <c>--</c> is no option.</summary>
+    /// <summary>Returns the first unknown option, or null. Ignores <c>-</c> (standard input) and everything after <c>--</c>.</summary>
     public static string? Find(ParseResult parsed)
     {
-        // The rehearsal reads its options itself.
+        // Skip 'rehearse', whose options are parsed by the rehearsal program.
         return parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors
             ? parsed
                 .Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
@@ -20,7 +20,7 @@ internal static class MistypedOption
                 ?.Value
             : null;
 
-        // Values of options may start with one dash: a schematic removes the kernel argument -quiet.
+        // An option's value may start with a single dash, such as the kernel argument -quiet, which removes 'quiet' in a schematic.
         bool IsOption(Token token) =>
             token.Value.StartsWith("--", StringComparison.Ordinal)
             || (token.Value.Length > 1 && token.Value[0] == '-' && parsed.CommandResult.Tokens.Contains(token));

@@ -3,7 +3,7 @@ using Slipway.Cli.Input;
 
 namespace Slipway.Cli;
 
-/// <summary>How long one call may take, from <c>--request-timeout</c> or its variable.</summary>
+/// <summary>The timeout for one request, from <c>--request-timeout</c> or its environment variable.</summary>
 internal static class RequestTimeoutSetting
 {
     public const string Variable = "SLIPWAY_REQUEST_TIMEOUT";

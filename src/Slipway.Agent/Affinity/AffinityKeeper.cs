@@ -5,20 +5,23 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Agent.Affinity;
 
 /// <summary>
-/// Writes settings of interrupts and queues, and restores the original values on request. The originals are saved before the first write,
-/// so that a killed agent loses none.
+/// Writes interrupt and queue affinity settings, and restores the original values on request. The originals are saved before the first
+/// write, so they survive if the agent is killed.
 /// </summary>
 internal sealed class AffinityKeeper(string originalsFile)
 {
     private const int LongestValue = 4096;
 
-    /// <summary>What each file showed after its last write. The kernel prints a mask in a form of its own, and may round it.</summary>
+    /// <summary>
+    /// The value read back from each file after its last write. It can differ from the written value, because the kernel reformats a mask
+    /// and may round it.
+    /// </summary>
     private readonly Dictionary<SysfsWrite, string?> _shown = [];
 
-    /// <summary>Writes the settings that are new, were refused, or were changed by somebody else since the last call.</summary>
+    /// <summary>Writes the settings that are new, failed to apply, or were changed by another process since the last call.</summary>
     public IReadOnlyList<SysfsOutcome> Keep(IReadOnlyList<SysfsWrite> settings)
     {
-        // An interrupt has no file until its driver asks for it.
+        // An interrupt's file does not exist until the driver requests the interrupt.
         var due = settings
             .Where(setting => File.Exists(setting.Path) && ReadCurrent(setting.Path) != _shown.GetValueOrDefault(setting))
             .ToList();
@@ -99,7 +102,7 @@ internal sealed class AffinityKeeper(string originalsFile)
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            // irq_can_set_affinity_usr refuses with EPERM, and with EIO in older kernels.
+            // When irq_can_set_affinity_usr rejects the write, the error is EPERM (EIO in older kernels).
             var isManaged = (problem.InnerException ?? problem).HResult is Errno.NotPermitted or Errno.InputOutput;
             return new SysfsOutcome(setting.Path, before, ReadCurrent(setting.Path), problem.Message) { IsManaged = isManaged };
         }
@@ -140,11 +143,14 @@ internal sealed class AffinityKeeper(string originalsFile)
 }
 
 /// <param name="Before">The value before the write; null when it could not be read.</param>
-/// <param name="After">The value now, read back: the kernel may round or ignore what is written.</param>
+/// <param name="After">The value read back after the write. The kernel may round or ignore the written value.</param>
 /// <param name="Problem">The kernel's error; null when the write succeeded.</param>
 internal sealed record SysfsOutcome(string Path, string? Before, string? After, string? Problem)
 {
-    /// <summary>Whether the kernel lets nobody move this interrupt. The kernel argument isolcpus=managed_irq places those.</summary>
+    /// <summary>
+    /// True for a kernel-managed interrupt, whose affinity user space cannot change. Use the kernel argument isolcpus=managed_irq for such
+    /// interrupts.
+    /// </summary>
     public bool IsManaged { get; init; }
 
     public bool IsFault => Problem is not null && !IsManaged;

@@ -4,7 +4,7 @@ using Slipway.Agent.Configuration;
 namespace Slipway.Agent.Affinity;
 
 /// <summary>
-/// Turns CPU lists into the settings that an interface has (kernel: Documentation/networking/scaling.rst,
+/// Converts the configured CPU lists into sysfs and procfs writes for each interface (kernel: Documentation/networking/scaling.rst,
 /// core-api/irq/irq-affinity.rst).
 /// </summary>
 internal static class AffinityPlan
@@ -38,7 +38,8 @@ internal static class AffinityPlan
             yield break;
         }
 
-        // A virtio NIC's interrupts are its PCI function's, one folder up. Both links on the way are relative, so that each is resolved.
+        // A virtio NIC's interrupts belong to its PCI function, one directory up. Both symlinks in the path are relative, so each is
+        // resolved separately.
         var device = Resolve(Path.Combine(Resolve(nic), "device"));
         var numbers = new[] { Path.Combine(device, "msi_irqs"), Path.Combine(device, "../msi_irqs") }
             .Where(Directory.Exists)
@@ -58,10 +59,13 @@ internal static class AffinityPlan
         }
     }
 
-    /// <summary>A CPU has one TX queue and a queue several CPUs, when there are more CPUs than queues; then the other way round.</summary>
+    /// <summary>
+    /// Assigns CPUs to TX queues round-robin. With more CPUs than queues, CPUs share a queue; with fewer, a CPU is assigned to several
+    /// queues.
+    /// </summary>
     private static IEnumerable<SysfsWrite> Xps(AffinityConfig wishes, string nic)
     {
-        // With one queue there is nothing to choose, and the kernel has no such setting (net/core/net-sysfs.c).
+        // The kernel has no XPS setting for an interface with a single TX queue (net/core/net-sysfs.c).
         var queues = wishes.Xps.Count > 0 && Queues(nic, "tx-") is { Count: > 1 } several ? several : [];
         for (var i = 0; i < queues.Count; i++)
         {

@@ -6,8 +6,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Audit;
 
 /// <summary>
-/// Log of sampled drops, one JSON object a line. Lines per second and file size are limited; rotated files are path.1, path.2 and so on,
-/// newest first. When the disk is full, lines are lost and the agent goes on.
+/// Logs sampled drops, one JSON object per line. Lines per second and file size are limited; rotated files are path.1, path.2 and so on,
+/// newest first. If the disk is full, lines are lost and the agent keeps running.
 /// </summary>
 internal sealed class AuditLog(AuditConfig config, TimeProvider time) : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class AuditLog(AuditConfig config, TimeProvider time) : IDisposa
             LastError = _lastError,
         };
 
-    /// <param name="nic">The name of the interface that the packet came in by.</param>
+    /// <param name="nic">The name of the ingress interface.</param>
     public void Write(string nic, DropSample sample)
     {
         var now = time.GetUtcNow();
@@ -72,7 +72,7 @@ internal sealed class AuditLog(AuditConfig config, TimeProvider time) : IDisposa
             _file = Open();
         }
 
-        // One write a line: a reader never sees half of one.
+        // Each line is a single write, so a reader never sees a partial line.
         _file.Write(line);
     }
 

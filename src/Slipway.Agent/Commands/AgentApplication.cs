@@ -119,7 +119,10 @@ internal sealed class AgentApplication(TextWriter output, TextWriter errors)
             errors
         );
 
-    /// <summary>Ends with 0 on a signal, and on nothing else: a node's boot waits for this service.</summary>
+    /// <summary>
+    /// Runs the agent until a signal arrives, then exits with code 0. The agent must not exit for any other reason, because the node's boot
+    /// waits for this service.
+    /// </summary>
     private static async Task<int> RunAgentAsync(CommandContext context, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -8,8 +8,8 @@ namespace Slipway.Agent.Commands;
 internal sealed record Explanation(string Verdict, string Reason, string Role, string Class, IReadOnlyList<ExplainStep> Steps);
 
 /// <summary>
-/// Explains step by step why a frame would be passed or dropped, with the tables in force and a C# model of the program. Rate limits are
-/// not part of it.
+/// Explains step by step why a frame would be passed or dropped, using the active tables and a C# model of the XDP program. Rate limits are
+/// not evaluated.
 /// </summary>
 internal static class ExplainCommand
 {

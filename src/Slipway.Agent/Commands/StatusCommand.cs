@@ -6,7 +6,7 @@ namespace Slipway.Agent.Commands;
 
 internal static class StatusCommand
 {
-    /// <summary>4 when the agent is silent or has a problem.</summary>
+    /// <summary>Prints the agent's status. Returns exit code 4 if the status file is stale or reports a problem.</summary>
     public static int Run(CommandContext context)
     {
         var path = Path.Combine(context.StatusFolder, "status.json");

@@ -7,7 +7,8 @@ using Slipway.Xdp.Loading;
 namespace Slipway.Agent.Commands;
 
 /// <summary>
-/// Lets this kernel verify each program of the filter without attaching it. Prints one line a program, also after a refusal.
+/// Runs each filter program through the kernel's verifier without attaching it. Prints one line per program, and continues after a
+/// rejection.
 /// </summary>
 internal static class TestCommand
 {

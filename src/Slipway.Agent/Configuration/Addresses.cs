@@ -6,7 +6,9 @@ namespace Slipway.Agent.Configuration;
 
 internal static class Addresses
 {
-    /// <summary>Strict: four decimal numbers, or IPv6 without a scope; .NET alone would take 1, 0x7f.1 and 010.0.0.1.</summary>
+    /// <summary>
+    /// Parses only four decimal octets, or IPv6 without a scope ID. IPAddress.TryParse alone also accepts 1, 0x7f.1 and 010.0.0.1.
+    /// </summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out IPAddress? address)
     {
         if (
@@ -25,7 +27,7 @@ internal static class Addresses
         return false;
     }
 
-    /// <summary>An IPv4 address that came dressed as IPv6 becomes what it is; the filter sees packets, not sockets.</summary>
+    /// <summary>Converts an IPv4-mapped IPv6 address to IPv4, which is the form that the filter sees in packets.</summary>
     public static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     public static IPAddress Masked(IPAddress address, int length)
@@ -39,7 +41,7 @@ internal static class Addresses
         return new IPAddress(bytes);
     }
 
-    /// <summary>Whether a packet on a wire may come from it: not unspecified, loopback, multicast or reserved.</summary>
+    /// <summary>Whether the address is a valid packet source: not unspecified, loopback, multicast or reserved.</summary>
     public static bool IsSource(IPAddress address)
     {
         var bytes = address.GetAddressBytes();

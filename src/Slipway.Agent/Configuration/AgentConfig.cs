@@ -14,43 +14,45 @@ internal sealed record AgentConfig
 
     public FilterMode Mode { get; init; } = FilterMode.Observe;
 
-    /// <summary>Empty: every interface of hardware, each with <see cref="SlotPolicy.Own"/>.</summary>
+    /// <summary>The interfaces to filter. Empty means every physical interface, each with <see cref="SlotPolicy.Own"/>.</summary>
     public IReadOnlyList<InterfaceConfig> Interfaces { get; init; } = [];
 
     public IReadOnlyList<PortConfig> Ports { get; init; } = PortConfig.Defaults;
 
-    /// <summary>Take the roles of ports from the node's own contact info, where the validator on this node is the stake source.</summary>
+    /// <summary>
+    /// Whether to learn port roles from this node's gossip contact info. Applies only if the local validator is the stake source.
+    /// </summary>
     public bool LearnPorts { get; init; } = true;
 
-    /// <summary>Destinations that the filter looks at. Empty: the addresses of the guarded interfaces.</summary>
+    /// <summary>The destination addresses to filter. Empty means the addresses of the guarded interfaces.</summary>
     public IReadOnlyList<IPAddress> OwnAddresses { get; init; } = [];
 
-    /// <summary>Sources that nothing ever drops.</summary>
+    /// <summary>Operator networks. Their traffic is checked only on the validator's UDP ports.</summary>
     public IReadOnlyList<IPNetwork> Operators { get; init; } = [];
 
-    /// <summary>The cluster's nodes. Like operators, they are judged only on the validator's UDP ports.</summary>
+    /// <summary>The cluster's nodes. As with operators, their traffic is checked only on the validator's UDP ports.</summary>
     public IReadOnlyList<IPNetwork> ClusterNodes { get; init; } = [];
 
-    /// <summary>Sources that are limited less than strangers.</summary>
+    /// <summary>Sources that get higher rate limits than unknown senders.</summary>
     public IReadOnlyList<IPNetwork> Known { get; init; } = [];
 
     /// <summary>Sources whose traffic to guarded ports is dropped.</summary>
     public IReadOnlyList<IPNetwork> Banned { get; init; } = [];
 
-    /// <summary>Ports that are never guarded, beside those of Talos, Kubernetes and Cilium, which need no mention.</summary>
+    /// <summary>Ports that are never guarded, in addition to the built-in ports of Talos, Kubernetes and Cilium.</summary>
     public IReadOnlyList<PortRange> NeverDrop { get; init; } = [];
 
     public LimitsConfig Limits { get; init; } = new();
 
-    /// <summary>Null: no sender has priority for its stake.</summary>
+    /// <summary>The source of stake data. If null, no sender is prioritized by stake.</summary>
     public StakeConfig? Stake { get; init; }
 
-    /// <summary>After so many minutes without a heartbeat of the agent the program no longer limits strangers.</summary>
+    /// <summary>Minutes without an agent heartbeat after which the XDP program stops rate limiting unknown senders.</summary>
     public int HeartbeatMinutes { get; init; } = 5;
 
     public TimeSpan HeartbeatLimit => Mode == FilterMode.Guard ? FloodGuard.HeartbeatLimit : TimeSpan.FromMinutes(HeartbeatMinutes);
 
-    /// <summary>One dropped packet in so many (a power of two) goes to the audit log; 0 is none.</summary>
+    /// <summary>One in this many dropped packets (a power of two) is sampled for the audit log. 0 disables sampling.</summary>
     public int SampleOneIn { get; init; } = 64;
 
     public MetricsConfig Metrics { get; init; } = new();
@@ -68,18 +70,18 @@ internal sealed record AgentConfig
     public StatusConfig Status { get; init; } = new();
 }
 
-/// <summary>One network interface, by exactly one of name and MAC address. A bond stands for its slaves.</summary>
+/// <summary>A network interface, selected by either name or MAC address. A bond selects its slave interfaces.</summary>
 internal sealed record InterfaceConfig
 {
     public string? Name { get; init; }
 
-    /// <summary>Lower case, with colons; survives a rename.</summary>
+    /// <summary>The MAC address, in lower case with colons. Unlike the name, it still matches after the interface is renamed.</summary>
     public string? Mac { get; init; }
 
     public SlotPolicy Slot { get; init; } = SlotPolicy.Own;
 }
 
-/// <summary>Endpoint for Prometheus: at most one of the two. With neither there is none.</summary>
+/// <summary>The Prometheus endpoint: a TCP address or a Unix socket, not both. If neither is set, the endpoint is disabled.</summary>
 internal sealed record MetricsConfig
 {
     public IPEndPoint? Listen { get; init; } = new(IPAddress.Loopback, 9810);
@@ -88,40 +90,42 @@ internal sealed record MetricsConfig
     public string? Socket { get; init; }
 }
 
-/// <summary>A file of sampled drops, a JSON object a line.</summary>
+/// <summary>Settings for the log of sampled drops, which has one JSON object per line.</summary>
 internal sealed record AuditConfig
 {
     public string Path { get; init; } = "/var/log/slipway/xdp-audit.jsonl";
 
-    /// <summary>Lines over the rate are counted, not written; the next line says how many.</summary>
+    /// <summary>The rate limit for log lines. Excess lines are dropped, and the next written line reports their number.</summary>
     public int LinesPerSecond { get; init; } = 20;
 
     /// <summary>Size at which the file is rotated.</summary>
     public long MaxBytes { get; init; } = 8 << 20;
 
-    /// <summary>Number of files that are kept, with the current one.</summary>
+    /// <summary>Number of files to keep, including the current file.</summary>
     public int Files { get; init; } = 4;
 }
 
 /// <summary>CPUs for network processing. An empty list leaves its setting alone.</summary>
 internal sealed record AffinityConfig
 {
-    /// <summary>CPUs for the interfaces' interrupts, one after the other.</summary>
+    /// <summary>CPUs for the interfaces' interrupts, assigned round-robin.</summary>
     public IReadOnlyList<int> Irq { get; init; } = [];
 
-    /// <summary>CPUs that share the work of each RX queue after XDP; a NIC with one queue needs it.</summary>
+    /// <summary>
+    /// CPUs for receive packet steering (RPS), which share each RX queue's work after XDP. A single-queue NIC needs this.
+    /// </summary>
     public IReadOnlyList<int> Rps { get; init; } = [];
 
-    /// <summary>CPUs whose sends are spread over the TX queues in turn.</summary>
+    /// <summary>CPUs for transmit packet steering (XPS), assigned to the TX queues round-robin.</summary>
     public IReadOnlyList<int> Xps { get; init; } = [];
 
-    /// <summary>Null leaves it alone; true gives each NAPI instance a thread of its own.</summary>
+    /// <summary>True runs each NAPI instance in its own thread. Null leaves the setting unchanged.</summary>
     public bool? ThreadedNapi { get; init; }
 }
 
 /// <summary>
-/// Packets of strangers over their limit go to other CPUs (cpumap) instead of being dropped, so that their work does not delay
-/// stakeholders.
+/// Redirects over-limit packets of unknown senders to other CPUs (cpumap) instead of dropping them, so that processing them does not delay
+/// staked peers.
 /// </summary>
 internal sealed record QuarantineConfig
 {
@@ -130,29 +134,29 @@ internal sealed record QuarantineConfig
 
     public required IReadOnlyList<int> Cpus { get; init; }
 
-    /// <summary>Packets per CPU. When the queue is full, only quarantined packets are lost.</summary>
+    /// <summary>The queue length per CPU, in packets. When the queue is full, only quarantined packets are lost.</summary>
     public int Queue { get; init; } = 512;
 
-    /// <summary>The most that all these CPUs together deliver to the sockets; null for no limit.</summary>
+    /// <summary>The combined rate at which the quarantine CPUs may deliver packets to sockets; null for no limit.</summary>
     public int? PacketsPerSecond { get; init; }
 }
 
-/// <summary>Marks for later stages. Off by default: Cilium reads metadata, and switches read DSCP.</summary>
+/// <summary>Packet marks for later processing stages. Off by default, because Cilium reads XDP metadata and switches act on DSCP.</summary>
 internal sealed record MarksConfig
 {
-    /// <summary>DSCP (0-63) for passed packets of a group; if any group is named, the others get 0.</summary>
+    /// <summary>The DSCP value (0-63) for each group's passed packets. If any group is listed, the other groups get 0.</summary>
     public IReadOnlyDictionary<PeerGroup, int> Dscp { get; init; } = new Dictionary<PeerGroup, int>();
 
-    /// <summary>Four bytes in front of passed packets that say role and class.</summary>
+    /// <summary>Whether to prefix passed packets with four bytes of XDP metadata that hold the role and class.</summary>
     public bool Metadata { get; init; }
 }
 
 internal enum ExitBehaviour
 {
-    /// <summary>The program stays on its interfaces; without a heartbeat its limits for strangers end after some minutes.</summary>
+    /// <summary>The program stays attached. Without a heartbeat, it stops rate limiting unknown senders after a few minutes.</summary>
     Leave,
 
-    /// <summary>SIGTERM takes the program off every interface.</summary>
+    /// <summary>SIGTERM detaches the program from every interface.</summary>
     Detach,
 }
 

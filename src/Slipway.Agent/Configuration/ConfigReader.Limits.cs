@@ -3,12 +3,12 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Limits: by group of sources, with exceptions by role.</summary>
+/// <summary>Reads the rate limits, which are set per peer group and can be overridden per port role.</summary>
 internal static partial class ConfigReader
 {
     private const int HighestBurst = 1_000_000;
 
-    /// <summary>A full bucket in each tick of Talos' kernel.</summary>
+    /// <summary>The rate that refills the largest bucket on every tick of the Talos kernel (250 Hz).</summary>
     private const int HighestRate = 250 * HighestBurst;
 
     private static LimitsConfig Limits(ConfigSection section) =>
@@ -41,7 +41,7 @@ internal static partial class ConfigReader
         return [.. found];
     }
 
-    /// <summary>"none" is no limit, which the default of an absent key is not.</summary>
+    /// <summary>Parses a rate limit. "none" disables the limit, whereas an absent key selects the default.</summary>
     private static bool TryRate(ConfigValue value, out RateLimit? result)
     {
         result = null;
@@ -54,7 +54,7 @@ internal static partial class ConfigReader
         {
             section.Require("packetsPerSecond");
             var packets = section.Integer("packetsPerSecond", 1, 1, HighestRate);
-            // A burst is kept in 1/4096 packets in 32 bits (bpf/solana_xdp.h), which ends at 1,048,575.
+            // The burst is stored as a 32-bit count of 1/4096 packets (bpf/solana_xdp.h), so it cannot exceed 1,048,575.
             return new RateLimit(packets, section.Integer("burst", Math.Min(packets, HighestBurst), 1, HighestBurst));
         });
         return result is not null;

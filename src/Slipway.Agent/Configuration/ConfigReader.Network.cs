@@ -8,7 +8,7 @@ using Slipway.Xdp.Attaching;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Interfaces, ports and addresses.</summary>
+/// <summary>Reads interfaces, ports and addresses.</summary>
 internal static partial class ConfigReader
 {
     private const int LongestInterfaceName = 15;

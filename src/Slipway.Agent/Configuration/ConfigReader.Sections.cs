@@ -6,7 +6,7 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Sections for the agent's tasks other than filtering.</summary>
+/// <summary>Reads the sections that configure the agent's tasks other than filtering.</summary>
 internal static partial class ConfigReader
 {
     private const int MaxCpus = 1024;
@@ -38,7 +38,7 @@ internal static partial class ConfigReader
             || result.Fragment.Length > 0
         )
         {
-            // Not the text: it may hold an API key.
+            // Do not quote the value, because it may contain an API key.
             value.Report("found no URL of an RPC", Expected);
             return false;
         }
@@ -63,7 +63,7 @@ internal static partial class ConfigReader
         return new MetricsConfig { Socket = socket, Listen = listen };
     }
 
-    /// <summary>"none" is no endpoint, which the default of an absent key is not.</summary>
+    /// <summary>Parses the listen address. "none" disables the endpoint, whereas an absent key selects the default.</summary>
     private static bool TryEndPoint(ConfigValue value, out IPEndPoint? result)
     {
         result = null;
@@ -97,7 +97,7 @@ internal static partial class ConfigReader
 
     private static AffinityConfig Affinity(ConfigSection section)
     {
-        // Ignored. Earlier releases wrote it, and a node gets its new agent before its new config.
+        // Accept and ignore this key: earlier releases wrote it, and a node's agent is upgraded before its config.
         _ = section.Find("napi");
         return new()
         {

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>A configuration, or everything that is wrong with the file.</summary>
+/// <summary>The parsed configuration, or all errors found in the file.</summary>
 /// <param name="Config">Null when there are findings.</param>
 /// <param name="Warnings">Keys that a later release will refuse.</param>
 internal sealed record ConfigResult(AgentConfig? Config, IReadOnlyList<Finding> Findings, IReadOnlyList<Finding> Warnings);
 
-/// <summary>Reads the agent's configuration file: strict, and never stopping at the first finding.</summary>
+/// <summary>Reads and strictly validates the agent's configuration file. Reports all findings, not only the first.</summary>
 internal static partial class ConfigReader
 {
     private const int MaxCidrs = 4096;

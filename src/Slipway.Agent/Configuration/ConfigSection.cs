@@ -5,12 +5,14 @@ using System.Text.Json;
 namespace Slipway.Agent.Configuration;
 
 /// <summary>
-/// One object of the file while it is read. It remembers the keys that were asked for, and every other key is a finding: a misspelt limit
-/// must not pass for a limit. A key whose value is null counts as absent.
+/// Reads one JSON object of the file. Every key that the caller never requests becomes a finding, so a misspelled limit is not silently
+/// ignored. A key whose value is null counts as absent.
 /// </summary>
 internal sealed class ConfigSection(ConfigValue place)
 {
-    /// <summary>Far more than any object knows. Each finding costs a pass over the file, so their number needs a bound.</summary>
+    /// <summary>
+    /// Far more keys than any valid object has. Each finding costs a pass over the file, so their number must be bounded.
+    /// </summary>
     private const int MaxKeys = 64;
 
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
@@ -44,7 +46,7 @@ internal sealed class ConfigSection(ConfigValue place)
         return Has(key) ? Member(key) : null;
     }
 
-    /// <param name="formerly">The key's former name, which works for good.</param>
+    /// <param name="formerly">The key's previous name, which stays supported permanently.</param>
     public T Object<T>(string key, T fallback, Func<ConfigSection, T> read, string? formerly = null)
     {
         var value = Find(key);
@@ -58,7 +60,7 @@ internal sealed class ConfigSection(ConfigValue place)
         return value is null ? fallback : Read(value, fallback, read);
     }
 
-    /// <summary>Accepts a key that an earlier release knew: refusing it would refuse the whole file.</summary>
+    /// <summary>Accepts an obsolete key with a warning, because rejecting the key would invalidate the whole file.</summary>
     public void Ignore(string key, string why)
     {
         _former.Add(key);
@@ -122,7 +124,7 @@ internal sealed class ConfigSection(ConfigValue place)
             return value.Json.ValueKind is JsonValueKind.True or JsonValueKind.False || value.Refuse("true or false");
         });
 
-    /// <summary>A value of an enum by its name in lower case, such as tpu-quic.</summary>
+    /// <summary>Reads an enum value by its kebab-case name, such as tpu-quic.</summary>
     public T Choice<T>(string key, T fallback, params IReadOnlyList<T> choices)
         where T : struct, Enum => Value(key, fallback, (value, out result) =>
         {

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>The bytes of a configuration file, and everything that is wrong with them.</summary>
+/// <summary>The bytes of a configuration file and the findings about them.</summary>
 internal sealed class ConfigText(ReadOnlyMemory<byte> json)
 {
-    /// <summary>Bytes. A cluster of a thousand nodes with all ports named stays below a tenth of it.</summary>
+    /// <summary>The maximum file size in bytes. The file for a 1,000-node cluster with all ports listed is under a tenth of this.</summary>
     public const int LargestFile = 1 << 20;
 
     private const int DeepestNesting = 16;
@@ -14,10 +14,13 @@ internal sealed class ConfigText(ReadOnlyMemory<byte> json)
 
     public List<Finding> Findings { get; } = [];
 
-    /// <summary>The configuration is in force in spite of them.</summary>
+    /// <summary>Findings that do not prevent the configuration from being applied.</summary>
     public List<Finding> Warnings { get; } = [];
 
-    /// <summary>Null when the file is not JSON (RFC 8259), which is a finding then. The document shares the bytes of the file.</summary>
+    /// <summary>
+    /// Parses the file. If it is not valid JSON (RFC 8259), adds a finding and returns null. The document references the file's bytes
+    /// without copying them.
+    /// </summary>
     public JsonDocument? Parse()
     {
         if (_json.Length > LargestFile)
@@ -31,7 +34,7 @@ internal sealed class ConfigText(ReadOnlyMemory<byte> json)
         {
             while (reader.Read())
             {
-                // A document would notice invalid text only when somebody asks for that value.
+                // Decode every string here, because JsonDocument detects invalid UTF-8 only when that value is accessed.
                 _ = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
             }
 
@@ -57,7 +60,7 @@ internal sealed class ConfigText(ReadOnlyMemory<byte> json)
         return null;
     }
 
-    /// <param name="place">A part of this file's own bytes: its position says line and column.</param>
+    /// <param name="place">A slice of this file's buffer. Its offset determines the line and column.</param>
     public Finding At(ReadOnlySpan<byte> place, string path, string message)
     {
         _json.Span.Overlaps(place, out var offset);

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Reads one value; a value that it refuses has become a finding.</summary>
+/// <summary>Parses one value. If the value is invalid, records a finding and returns false.</summary>
 internal delegate bool ValueReader<T>(ConfigValue value, [MaybeNullWhen(false)] out T result);
 
 /// <summary>A JSON value with its path in the file.</summary>
@@ -28,7 +28,7 @@ internal sealed record ConfigValue(JsonElement Json, string Path, ConfigText Fil
     public void Report(string message, string? expected = null, string? hint = null) =>
         File.Findings.Add(File.At(JsonMarshal.GetRawUtf8Value(Json), Path, message) with { Expected = expected, Hint = hint });
 
-    /// <returns>False, for a reader to end with.</returns>
+    /// <returns>Always false, so that a value reader can return the result directly.</returns>
     public bool Refuse(string expected, string? hint = null)
     {
         Report($"found {Found}", expected, hint);

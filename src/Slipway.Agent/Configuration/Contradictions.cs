@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Values that are right one by one and wrong together.</summary>
+/// <summary>Finds values that are valid individually but contradict each other.</summary>
 internal static class Contradictions
 {
     public static void Report(AgentConfig config, ConfigValue root)
@@ -14,7 +14,7 @@ internal static class Contradictions
                 .Concat(GuardedButNeverDropped(config))
         )
         {
-            // A list that is not in the file is a default, and what the file says contradicts it: the place is the whole file then.
+            // If the conflicting entry comes from a default list, it has no position in the file, so point at the root object.
             var place =
                 root.Json.TryGetProperty(key, out var list) && list.ValueKind == JsonValueKind.Array && index < list.GetArrayLength()
                     ? list[index]

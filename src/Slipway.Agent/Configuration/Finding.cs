@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>One thing that is wrong with a configuration file. Findings are values: all are collected, then all are told.</summary>
+/// <summary>One problem in a configuration file. Findings are collected instead of thrown, so that all are reported together.</summary>
 internal sealed record Finding
 {
     /// <summary>1-based; 0 when the finding is about the whole file.</summary>
@@ -23,7 +23,8 @@ internal sealed record Finding
     public string? Hint { get; init; }
 
     /// <summary>
-    /// <c>file:line:col: path: what; expected …; hint: …</c>, the form that editors jump to. Escapes what a terminal would obey.
+    /// Formats the finding as <c>file:line:col: path: what; expected …; hint: …</c>, which editors can jump to. Escapes terminal control
+    /// characters.
     /// </summary>
     public string In(string file)
     {

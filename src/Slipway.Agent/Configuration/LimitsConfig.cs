@@ -7,6 +7,9 @@ internal sealed record LimitsConfig
 {
     public IReadOnlyList<LimitOverride> Overrides { get; init; } = [];
 
-    /// <summary>A configured limit for each stakeholder doubles with each step of its weight. Slipway's own files say no.</summary>
+    /// <summary>
+    /// Whether a configured per-peer limit doubles with each step of the peer's stake weight. Files that Slipway generates set this to
+    /// false.
+    /// </summary>
     public bool IsWeighted { get; init; } = true;
 }

@@ -4,7 +4,7 @@ using Slipway.Xdp;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Ports that are guarded, and what speaks on them: content is checked only where a role says what to expect.</summary>
+/// <summary>A range of guarded ports and their role. Payloads are checked only if the role defines a protocol to expect.</summary>
 internal sealed record PortConfig
 {
     /// <summary>Roles that a port can be given.</summary>
@@ -12,8 +12,8 @@ internal sealed record PortConfig
     [.. Enum.GetValues<PortRole>().Where(role => role is not (PortRole.None or PortRole.Fragment))];
 
     /// <summary>
-    /// The validator's habitual ports. Which of 8000-8002 is gossip and which is TVU depends on its flags, so they are guarded
-    /// without a look at their content until a role is configured or learnt.
+    /// The validator's usual ports. Which of 8000-8002 is gossip and which is TVU depends on its flags, so they are guarded without payload
+    /// checks until a role is configured or learned.
     /// </summary>
     public static IReadOnlyList<PortConfig> Defaults { get; } =
     [
@@ -22,8 +22,8 @@ internal sealed record PortConfig
     ];
 
     /// <summary>
-    /// Talos API, Kubernetes API, etcd, kubelet, Cilium's health and Hubble. No role can be given to them: drops there would lock the
-    /// operators out.
+    /// The ports of the Talos API, Kubernetes API, etcd, kubelet, Cilium health and Hubble. They cannot have a role, because drops on them
+    /// would lock operators out.
     /// </summary>
     public static IReadOnlyList<PortRange> NeverDropped { get; } =
     [
@@ -39,7 +39,10 @@ internal sealed record PortConfig
 
     public required PortRole Role { get; init; }
 
-    /// <summary>Null for a role that runs over both: gossip answers TCP too, for a joining node that asks for its address.</summary>
+    /// <summary>
+    /// Returns the role's transport protocol, or null if it uses both. Gossip also listens on TCP, where a joining node asks for its own
+    /// address.
+    /// </summary>
     public static TransportProtocol? ProtocolOf(PortRole role) =>
         role switch
         {
@@ -55,7 +58,7 @@ internal enum TransportProtocol
     Tcp,
 }
 
-/// <summary>Both ends included.</summary>
+/// <summary>An inclusive range of ports.</summary>
 internal sealed record PortRange(TransportProtocol Protocol, ushort First, ushort Last)
 {
     public static bool TryParse(string text, [NotNullWhen(true)] out PortRange? range)

@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>Where the agent learns who holds how much stake. Exactly one of <see cref="Rpc"/> and <see cref="File"/>.</summary>
+/// <summary>The source of stake data. Exactly one of <see cref="Rpc"/> and <see cref="File"/> is set.</summary>
 internal sealed record StakeConfig
 {
-    /// <summary>A Solana RPC: by https anywhere, by http only on this node, where nobody can change an answer on its way.</summary>
+    /// <summary>A Solana RPC URL. Plain HTTP is allowed only on loopback, where responses cannot be modified in transit.</summary>
     public Uri? Rpc { get; init; }
 
     /// <summary>A JSON file that gives the stake in lamports by address: <c>{"192.0.2.1": 5000000000}</c>.</summary>
@@ -13,21 +13,21 @@ internal sealed record StakeConfig
 
     public TimeSpan Refresh { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>For one whole answer.</summary>
+    /// <summary>The timeout for one complete response.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>In SOL; a node with less does not count as staked.</summary>
     public long MinimumSol { get; init; } = 1;
 
     /// <summary>
-    /// After so long without a good answer nothing that may change by a restart counts any more: ports and shred version.
+    /// How long ports and the shred version stay trusted after the last valid response. A validator restart can change them.
     /// </summary>
     public TimeSpan TrustedFor => 5 * Refresh;
 
     /// <summary>True for the RPC of the validator on this node.</summary>
     public bool IsOwnValidator => Rpc is { } url && IsLoopback(url);
 
-    /// <summary>For people. Without the path, which may hold an API key.</summary>
+    /// <summary>The source's display name. Omits the URL path, which may contain an API key.</summary>
     public string Source => Rpc?.GetLeftPart(UriPartial.Authority) ?? File!;
 
     public static bool IsLoopback(Uri url) => IPAddress.TryParse(url.Host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address);

@@ -1,9 +1,9 @@
 namespace Slipway.Agent.Files;
 
-/// <summary>Reads files that somebody else wrote.</summary>
+/// <summary>Reads externally written files with a size limit.</summary>
 internal static class BoundedFile
 {
-    /// <param name="most">One byte more is read than may be there, so that the caller can refuse a longer file.</param>
+    /// <param name="most">The size limit. One extra byte is read, so that the caller can detect and reject a longer file.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static byte[] Read(string path, int most)
     {

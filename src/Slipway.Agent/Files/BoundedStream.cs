@@ -1,6 +1,6 @@
 namespace Slipway.Agent.Files;
 
-/// <summary>Untrusted input, read once and piece by piece; it ends with an error when it is too long.</summary>
+/// <summary>A forward-only stream over untrusted input that throws when the input exceeds a size limit.</summary>
 internal sealed class BoundedStream(Stream inner, int most) : Stream
 {
     private const int LargestPiece = 256 << 10;
@@ -21,10 +21,10 @@ internal sealed class BoundedStream(Stream inner, int most) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <exception cref="IOException">The whole or one value is too long.</exception>
+    /// <exception cref="IOException">The input, or a single value in it, is too long.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // A reader of JSON only wants so much at once when a single value does not fit its buffer, which it doubles each time.
+        // The JSON reader requests this much only after repeatedly doubling its buffer to fit a single oversized value.
         if (buffer.Length > LargestPiece)
         {
             throw new IOException($"the answer has a value of more than {LargestPiece >> 10} KiB");

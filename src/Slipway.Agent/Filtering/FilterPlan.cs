@@ -7,17 +7,17 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Tables of the program, planned from configuration, stake and own addresses. Pure: the same inputs give the
-/// same tables, and a plan can be written to tables.json, compared and tested without a kernel.
+/// The XDP program's tables, computed from the configuration, stake and the node's addresses. The computation is pure, so a plan can be
+/// written to tables.json, compared and tested without a kernel.
 /// </summary>
 internal sealed record FilterPlan
 {
-    /// <summary>A stakeholder with so much has the highest weight; half of it one less.</summary>
+    /// <summary>The stake in SOL that gets the highest weight. Each halving lowers the weight by one.</summary>
     private const ulong HeaviestSol = 1_000_000;
 
     private const int HighestWeight = 7;
 
-    /// <summary>SLW_OWN_MAX of bpf/solana_xdp.h, of each family.</summary>
+    /// <summary>The maximum number of own addresses per address family (SLW_OWN_MAX in bpf/solana_xdp.h).</summary>
     private const int MaxOwn = 8;
 
     public required FilterMode Mode { get; init; }
@@ -26,22 +26,25 @@ internal sealed record FilterPlan
 
     public required ushort ShredVersion { get; init; }
 
-    /// <summary>Sorted, without overlaps of different roles; learnt ports first, since the node knows best.</summary>
+    /// <summary>The guarded port ranges. Learned ports come first and take precedence over configured ports.</summary>
     public required IReadOnlyList<PortStatus> Ports { get; init; }
 
     public required IReadOnlyList<LimitStatus> Limits { get; init; }
 
     public required PlannedPeers Peers { get; init; }
 
-    /// <summary>The stake table has an address of this node: it is the right cluster's, and whoever is not in it is a stranger.</summary>
+    /// <summary>
+    /// True if the stake table contains an address of this node. The table then belongs to the right Solana cluster, and senders missing
+    /// from it are unknown senders.
+    /// </summary>
     public bool IsInStakeTable { get; init; }
 
     public static FilterPlan Create(AgentConfig config, StakeTable stake, IReadOnlyList<IPAddress> interfaceAddresses)
     {
         var own = OwnAddressesOf(config, interfaceAddresses);
         var isInTable = stake.Has(own);
-        // Wrong ports would drop good packets, so that only the validator on this node is trusted. Its identity may be on another machine,
-        // with other ports.
+        // Wrong ports would drop valid packets, so trust only the local validator's contact info. Check its address too, because the
+        // identity may be running on another machine with other ports.
         var contact =
             config.Stake is { IsOwnValidator: true } && stake.Own is { } found && found.Ports.Any(port => own.Contains(port.Address))
                 ? found
@@ -61,8 +64,8 @@ internal sealed record FilterPlan
     }
 
     /// <summary>
-    /// The node's addresses that packets are judged for: those of the configuration, else those of its interfaces; as many as the program
-    /// knows.
+    /// Returns the destination addresses to filter: the configured addresses, or else those of the interfaces, up to the program's limit
+    /// per family.
     /// </summary>
     public static IReadOnlyList<IPAddress> OwnAddressesOf(AgentConfig config, IReadOnlyList<IPAddress> interfaceAddresses) =>
         [
@@ -74,7 +77,7 @@ internal sealed record FilterPlan
                 .SelectMany(family => family.Take(MaxOwn)),
         ];
 
-    /// <summary>0 to 7, one less for each halving of the stake.</summary>
+    /// <summary>Returns the stake weight, from 0 to 7. Each halving of the stake lowers the weight by one.</summary>
     public static int WeightOf(ulong lamports)
     {
         var weight = HighestWeight;
@@ -115,7 +118,10 @@ internal sealed record FilterPlan
         return [.. learnt, .. configured];
     }
 
-    /// <summary>Solana uses no UDP port below 1024, where answers to DHCP arrive: an RPC that names one is wrong.</summary>
+    /// <summary>
+    /// Whether the port must never be guarded. This includes UDP ports below 1024, where DHCP replies arrive: Solana uses none, so an RPC
+    /// that reports one is wrong.
+    /// </summary>
     private static bool IsSafe(AgentConfig config, TransportProtocol protocol, ushort port) =>
         (protocol == TransportProtocol.Udp && port < 1024)
         || PortConfig.NeverDropped.Concat(config.NeverDrop).Any(safe => safe.Overlaps(new PortRange(protocol, port, port)));
@@ -129,7 +135,7 @@ internal sealed record FilterPlan
                 .. Networks(config.Banned, PeerClass.Banned),
                 .. Networks(config.Known, PeerClass.Known),
             ],
-            // The program asks for networks only where an address is not listed by itself: a place in gossip would lift the ban.
+            // The program checks networks only for addresses without an entry of their own, so a gossip entry would override the ban.
             config.Banned.Count == 0
                 ? stake.Stakes
                 : [.. stake.Stakes.Where(entry => !IsIn(config.Banned, entry.Address))]

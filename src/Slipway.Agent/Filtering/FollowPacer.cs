@@ -5,21 +5,21 @@ using Slipway.Xdp.Network;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Polls the XDP slots that another program owns, on a thread of its own. The kernel sends no event when an owner replaces its program,
-/// and until the filter is in front of it again packets pass unfiltered. Loading a program does cause an event: for a second after it the
-/// slots are polled every few milliseconds, and less often otherwise.
+/// Polls, on a dedicated thread, the XDP slots that another program owns. The kernel sends no event when the owner replaces its program,
+/// and packets pass unfiltered until the filter is chained in front again. Loading a program does raise an event, so the slots are polled
+/// every few milliseconds for a second after a load, and less often otherwise.
 /// </summary>
 internal sealed class FollowPacer : IDisposable
 {
-    /// <summary>One poll takes some ten microseconds.</summary>
+    /// <summary>One poll takes about ten microseconds.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>For kernels without events for loaded programs.</summary>
+    /// <summary>Used on kernels that do not report program loads.</summary>
     private static readonly TimeSpan s_intervalWithoutEvents = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// Faster polling gains nothing: an update holds the kernel's lock for a grace period of five milliseconds or more, and a poll in that
-    /// time continues as soon as the lock is free.
+    /// Faster polling gains nothing: an update holds the kernel's lock for a grace period of five milliseconds or more, and a poll that
+    /// starts meanwhile resumes as soon as the lock is released.
     /// </summary>
     private static readonly TimeSpan s_intervalAfterEvent = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan s_eventLasts = TimeSpan.FromSeconds(1);
@@ -30,7 +30,7 @@ internal sealed class FollowPacer : IDisposable
     private readonly Thread _thread;
     private volatile bool _end;
 
-    /// <param name="poll">Receives a socket of the network namespace in which the constructor ran.</param>
+    /// <param name="poll">Called for each poll, with a netlink socket in the network namespace in which the constructor ran.</param>
     /// <param name="interval">Time between polls without an event; null for the default.</param>
     public FollowPacer(Action<Nics> poll, TimeSpan? interval = null)
     {

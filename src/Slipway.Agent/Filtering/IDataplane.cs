@@ -10,21 +10,28 @@ namespace Slipway.Agent.Filtering;
 /// </summary>
 internal interface IDataplane : IDisposable
 {
-    /// <summary>Brings the program's tables to the plan; the first call also loads the program. Nothing is attached before it.</summary>
+    /// <summary>
+    /// Updates the program's tables to match the plan. The first call also loads the program; nothing is attached before that call.
+    /// </summary>
     void Configure(FilterPlan plan, AgentConfig config);
 
     /// <summary>
-    /// Attaches the program as configured and returns the state of each interface. A problem with one goes to <paramref name="problem"/>
-    /// and does not stop the others.
+    /// Attaches the program as configured and returns the state of each interface. A failure on one interface is reported to
+    /// <paramref name="problem"/> and does not affect the others.
     /// </summary>
     IReadOnlyList<InterfaceStatus> Attach(IReadOnlyList<InterfaceConfig> interfaces, Action<string> problem);
 
     void Beat();
 
-    /// <summary>Scales the flooded pools by their shares. Mode guard drops only bans and packets of those pools. Never throws.</summary>
+    /// <summary>
+    /// Scales the rate limit of each flooded pool by its share. In guard mode, only packets from banned sources and in those pools are
+    /// dropped. Never throws.
+    /// </summary>
     void SetFloods(IReadOnlyDictionary<PoolId, double> shares);
 
-    /// <summary>Frames that found the interface's ring full; null when the interface is gone.</summary>
+    /// <summary>
+    /// Returns the number of frames lost because the interface's RX ring was full, or null if the interface no longer exists.
+    /// </summary>
     ulong? MissedPackets(int index);
 
     IReadOnlyList<CounterStatus> Counters();

@@ -5,7 +5,8 @@ using Slipway.Xdp.Network;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Selects the interfaces to guard: the configured ones, or all of hardware. A bond stands for its slaves, where packets arrive.
+/// Selects the interfaces to guard: the configured interfaces, or else all physical ones. A bond is replaced by its slaves, because packets
+/// arrive on those.
 /// </summary>
 internal static class InterfaceChoice
 {
@@ -45,6 +46,6 @@ internal static class InterfaceChoice
         return chosen;
     }
 
-    /// <summary>VLANs and slaves may have another device's MAC; the permanent one identifies the device.</summary>
+    /// <summary>Matches on the permanent MAC address, because VLANs and bond slaves may use another device's MAC address.</summary>
     private static bool IsDevice(Nic nic, string mac) => nic.PermanentMac == mac && nic.Kind is not ("vlan" or "macvlan" or "ipvlan");
 }

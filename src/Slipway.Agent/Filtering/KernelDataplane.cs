@@ -10,12 +10,12 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// The real kernel. A new process reuses the pinned tables of the one before, updates them, and then replaces the program on the
-/// interfaces: every packet is filtered by the old program or by the new one.
+/// The dataplane backed by the real kernel. A new process reuses its predecessor's pinned tables, updates them, and then replaces the
+/// attached program, so every packet is filtered by either the old or the new program.
 /// </summary>
 internal sealed class KernelDataplane(string objectPath, string pins) : IDataplane
 {
-    // Another thread polls the followed interfaces between the rounds.
+    // The FollowPacer thread polls the followed interfaces concurrently with the agent's loop.
     private readonly Lock _gate = new();
     private readonly Nics _nics = new();
     private readonly Dictionary<uint, string> _names = [];
@@ -70,7 +70,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
                 _fill = filter.SetPeers(plan.Peers.ForTable());
             }
 
-            // Last: until the tables are whole a new filter passes everything.
+            // Set the mode last, so that a new filter passes all packets until its tables are complete.
             _inForce = plan;
             SetFloods(_shares);
         }
@@ -162,7 +162,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Detach()
     {
-        // Else it would join again the slot that was just left.
+        // Stop polling first, or the poller would reattach the filter to the slot that it has just left.
         _pacer?.Dispose();
         _pacer = null;
         _node?.Dispose();
@@ -170,7 +170,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         _keeper = null;
         _fill = null;
         _inForce = null;
-        // By the pins, which also finds the filter of an earlier agent, and needs no program that the kernel could refuse.
+        // Detaching through the pins also finds an earlier agent's filter, and loads no program that the kernel could reject.
         NodeFilter.DetachAll(pins);
     }
 
@@ -189,7 +189,9 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         }
     }
 
-    /// <summary>Programs that are needed at once. Verification takes most of the start, so that the others are loaded later.</summary>
+    /// <summary>
+    /// Returns the program variants needed at startup. Verification dominates the startup time, so the others are loaded later.
+    /// </summary>
     private static List<ProgramVariant> VariantsOf(IReadOnlyList<InterfaceConfig> interfaces)
     {
         var variants = new List<ProgramVariant>();

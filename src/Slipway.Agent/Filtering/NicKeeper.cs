@@ -7,18 +7,18 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Keeps the filter attached as configured while interfaces come and go, are renamed, change MTU, lose their link or pass their index to
-/// another. Not thread-safe.
+/// Keeps the filter attached as configured while interfaces are added, removed or renamed, change MTU, lose their link, or have their index
+/// reused. Not thread-safe.
 /// </summary>
 internal sealed class NicKeeper(NodeFilter node)
 {
-    /// <summary>A followed slot that cannot be joined is tried again after so long, and not every few milliseconds.</summary>
+    /// <summary>The backoff after a failed attach to a followed slot, which would otherwise be retried every few milliseconds.</summary>
     private const long RestMilliseconds = 1000;
 
     private readonly Dictionary<int, KeptNic> _kept = [];
     private bool _isDetachedFromOthers;
 
-    /// <summary>Whether another program owns a slot, which then has to be polled between the rounds.</summary>
+    /// <summary>True if any interface follows another program's XDP slot. Such slots must be polled between the agent's rounds.</summary>
     public bool Follows { get; private set; }
 
     public IReadOnlyList<InterfaceStatus> Keep(
@@ -37,7 +37,7 @@ internal sealed class NicKeeper(NodeFilter node)
         return [.. wanted.Select(entry => KeepAttached(entry.Nic, entry.Slot, problem))];
     }
 
-    /// <summary>Attaches the filter where an owner appeared or replaced its program since the last poll.</summary>
+    /// <summary>Attaches the filter to each followed slot whose owner attached or replaced its program since the last poll.</summary>
     public void PollFollowed(Nics nics)
     {
         var now = Environment.TickCount64;
@@ -82,7 +82,7 @@ internal sealed class NicKeeper(NodeFilter node)
         };
     }
 
-    /// <summary>Forgets the interfaces that are no longer configured, or whose index has passed to another device.</summary>
+    /// <summary>Forgets the interfaces that are no longer configured, or whose index was reused by another device.</summary>
     private void ForgetUnwanted(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted)
     {
         var unwanted = _kept.Where(entry => !IsWanted(entry.Key, entry.Value)).ToList();
@@ -96,10 +96,12 @@ internal sealed class NicKeeper(NodeFilter node)
         bool IsWanted(int keptIndex, KeptNic kept) => wanted.Any(target => target.Nic.Index == keptIndex && target.Nic.Key == kept.Key);
     }
 
-    /// <summary>Detaches the filter from interfaces that are not configured any more, also from those of an earlier agent.</summary>
+    /// <summary>
+    /// Detaches the filter from interfaces that are no longer configured, including those that an earlier agent attached to.
+    /// </summary>
     private void DetachFromOthers(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted, IReadOnlyList<Nic> all, Action<string> problem)
     {
-        // ReleaseOthers spares only the interfaces that have a guard, so each wanted one needs its guard first.
+        // ReleaseOthers skips only interfaces that have a guard object, so create one for each wanted interface first.
         foreach (var (nic, slot) in wanted)
         {
             GetOrAdd(nic, slot);
@@ -165,15 +167,15 @@ internal sealed class NicKeeper(NodeFilter node)
         };
 }
 
-/// <summary>An interface that the agent keeps, and how it was left.</summary>
-/// <param name="Key">Identity of the device: another one may get its number.</param>
+/// <summary>An interface that the agent manages, with the result of its last attach.</summary>
+/// <param name="Key">The device's identity. The interface index is not enough, because another device can reuse it.</param>
 internal sealed record KeptNic(string Key, AttachedInterface Guard)
 {
     public SlotPolicy Slot { get; set; }
 
-    /// <summary>Null until it was attached, and after a failure.</summary>
+    /// <summary>Null before the first attach and after a failure.</summary>
     public AttachReport? Report { get; set; }
 
-    /// <summary>In <see cref="Environment.TickCount64"/>: a followed slot rests after a failure.</summary>
+    /// <summary>The <see cref="Environment.TickCount64"/> value until which polling backs off after a failure.</summary>
     public long RestUntil { get; set; }
 }

@@ -6,19 +6,20 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Applies the table of limits to a node. While the stake table may lack validators, they count as unknown senders, whose limits must
-/// then carry all of the protocol's traffic.
+/// Computes a node's effective rate limits. Validators that are missing from the stake table count as unknown senders, so while the table
+/// may be incomplete, the limits for unknown senders must allow all of the protocol's traffic.
 /// </summary>
 internal static class PlannedLimits
 {
-    /// <param name="ports">The node's, learnt and configured.</param>
+    /// <param name="ports">The node's learned and configured ports.</param>
     /// <param name="isOurs">
-    /// The stake table has this node. Otherwise there is no table, the table is another cluster's, or the validator does not run.
+    /// True if the stake table contains this node. False if there is no table, it belongs to another cluster, or the validator is not
+    /// running.
     /// </param>
-    /// <param name="isCurrent">The table is confirmed. Otherwise some unknown senders are new peers.</param>
+    /// <param name="isCurrent">True if the stake table is up to date. Otherwise some unknown senders may be new peers.</param>
     /// <param name="awaitsTable">
-    /// The configured limits were chosen for a stake table that is missing now. Those that are too low for validators are suspended,
-    /// because the guard would take ordinary traffic for a flood.
+    /// True if the configured limits assume a stake table that is currently missing. Limits that are too low for validators are then
+    /// suspended, because the guard would mistake normal traffic for a flood.
     /// </param>
     public static IReadOnlyList<LimitStatus> Create(
         LimitsConfig config,

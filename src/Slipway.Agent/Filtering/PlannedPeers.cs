@@ -9,8 +9,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Peers of the filter: the networks of the configuration, then the addresses of the stake table, the largest first. They become text
-/// only while they are written: there may be 100,000.
+/// The filter's peers: the configured networks, then the stake table's addresses in descending order of stake. There may be 100,000, so
+/// each is formatted as text only on access.
 /// </summary>
 internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass Class)> networks, IReadOnlyList<StakedAddress> addresses)
     : IReadOnlyList<PeerStatus>
@@ -39,10 +39,10 @@ internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass C
         }
     }
 
-    /// <summary>As the filter's table takes them.</summary>
+    /// <summary>Returns the peers in the form that the filter's peer table accepts.</summary>
     public IEnumerable<Peer> ForTable() => Enumerable.Range(0, Count).Select(PeerAt);
 
-    /// <summary>Whether a table that was filled with the other would be the same.</summary>
+    /// <summary>Whether both lists produce the same peer table.</summary>
     public bool IsSameAs(PlannedPeers other) =>
         _networks.SequenceEqual(other._networks)
         && (ReferenceEquals(_addresses, other._addresses) || _addresses.SequenceEqual(other._addresses));

@@ -12,7 +12,8 @@ internal static class PlannedPolicy
         {
             OwnAddresses = plan.OwnAddresses,
             ShredVersion = plan.ShredVersion,
-            // No identity: set-identity changes it at once, and requests for repair would be dropped until the next refresh.
+            // The identity is deliberately unset: set-identity changes it immediately, and repair requests would be dropped until the next
+            // refresh.
             Limits = Limits(plan, config),
             MarkMetadata = config.Marks.Metadata,
             MarkDscp = config.Marks.Dscp.Count == 0 ? null : config.Marks.Dscp.ToDictionary(entry => entry.Key, entry => (byte)entry.Value),
@@ -36,7 +37,7 @@ internal static class PlannedPolicy
         );
         if (config.Quarantine?.PacketsPerSecond is { } rate)
         {
-            // The program reads the quarantine's cap here. A short burst cannot fill a socket.
+            // The program reads the quarantine's rate limit from this entry. The burst is small so that it cannot fill a socket buffer.
             limits[(PortRole.None, PeerGroup.Unknown)] = new RoleLimits(BucketLimit.None, Bucket(rate, burst: rate / 10));
         }
 

@@ -3,7 +3,7 @@ using Slipway.Xdp.Loading;
 
 namespace Slipway.Agent.Filtering;
 
-/// <summary>Optional features of the filter by their keys in the agent's configuration.</summary>
+/// <summary>Maps the filter's optional features to their keys in the agent's configuration.</summary>
 internal static class UnsupportedFeatures
 {
     private static readonly (OptionalFeatures Feature, string Key, Func<AgentConfig, bool> IsWanted, string Consequence)[] s_features =

@@ -5,7 +5,9 @@ namespace Slipway.Agent.Guarding;
 /// <summary>Subtracts two readings of the program's counters.</summary>
 internal static class CounterGrowth
 {
-    /// <summary>The cells that have grown. One that has shrunk belongs to new tables, and counts whole.</summary>
+    /// <summary>
+    /// Returns the increase of each counter that grew. A counter that decreased was reset with new tables, so its whole value counts.
+    /// </summary>
     public static IEnumerable<CounterStatus> Between(IReadOnlyList<CounterStatus> before, IReadOnlyList<CounterStatus> after)
     {
         var former = before.ToDictionary(KeyFor);

@@ -1,15 +1,17 @@
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Follows the flood of one pool, and fits the pool to the node's capacity. A full ring or socket loses any sender's packets, so the
-/// reserves of peers help only while the pool passes less than the node can handle.
+/// Tracks a flood in one pool and adapts the pool's rate limit to the node's capacity. A full ring or socket drops packets of every sender,
+/// so per-peer reserves help only while the pool passes less than the node can handle.
 /// </summary>
 internal sealed class Flood(string cause, TimeProvider time)
 {
-    /// <summary>The loss may have a cause that no pool can fix. An eighth still carries the usual traffic of mainnet.</summary>
+    /// <summary>
+    /// The lowest share, because the loss may have a cause that no rate limit can fix. One eighth still allows normal mainnet traffic.
+    /// </summary>
     public const double MinShare = 1.0 / 8;
 
-    /// <summary>From a larger share, the cuts would take too long when the flood grows.</summary>
+    /// <summary>The highest share. Shrinking from a larger share would take too long when the flood grows.</summary>
     public const double MaxShare = 8;
 
     private const double Growth = 0.01;
@@ -28,7 +30,7 @@ internal sealed class Flood(string cause, TimeProvider time)
     private long _abnormalAt;
     private long _confirmedAt;
 
-    /// <summary>Describes the traffic that began the flood.</summary>
+    /// <summary>Describes the traffic that triggered flood detection.</summary>
     public string Cause => cause;
 
     /// <summary>The factor that is applied to the pool's rate.</summary>
@@ -38,7 +40,7 @@ internal sealed class Flood(string cause, TimeProvider time)
 
     public bool IsOver => time.GetElapsedTime(_abnormalAt) >= s_calm || time.GetElapsedTime(_confirmedAt) >= s_unconfirmed;
 
-    /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormal.</summary>
+    /// <summary>Whether the traffic counts as a flood. Packet loss is evidence only if the pool's traffic is also abnormal.</summary>
     public static bool IsIndicatedBy(PoolTraffic traffic)
     {
         if (traffic.HasLoss)
@@ -46,7 +48,7 @@ internal sealed class Flood(string cause, TimeProvider time)
             return traffic.IsAbnormal;
         }
 
-        // Clients also discard a flood in their own queues, where the kernel sees no loss.
+        // A validator client can also discard flood packets in its own queues, where the kernel counts no loss.
         return traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers;
     }
 
@@ -69,7 +71,7 @@ internal sealed class Flood(string cause, TimeProvider time)
 
     private double ChooseShare(PoolTraffic traffic)
     {
-        // Normal traffic always gets the whole pool, so a smaller pool cannot outlast the flood.
+        // Normal traffic always gets the full rate limit, so a reduced limit ends with the flood.
         if (!traffic.IsAbnormallyHigh || traffic.Limit is not { } limit)
         {
             return 1;
@@ -90,8 +92,8 @@ internal sealed class Flood(string cause, TimeProvider time)
             return share;
         }
 
-        // The cut goes below the handled rate, so that the node's full queues can drain. A pool that is already that small stays as it
-        // is: the node then loses packets only because a burst has not ended yet.
+        // Cut below the handled rate so that the node's full queues can drain. A pool that is already that small is left unchanged, because
+        // the remaining loss comes from a burst that has not ended yet.
         var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
         return Math.Min(Math.Max(handledShare, share / 2) * (1 - cut), share);
     }

@@ -5,8 +5,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Tracks which pools are flooded. Apart from bans, mode guard drops packets only in those pools. The other modes track floods in the
-/// same way: enforce to size the pools, and observe to predict what guard would drop.
+/// Tracks which pools are flooded. Apart from bans, guard mode drops packets only in those pools. The other modes also track floods:
+/// enforce mode to size the pools, and observe mode to predict what guard mode would drop.
 /// </summary>
 internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 {
@@ -16,10 +16,12 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     /// <summary>The time between readings when packet loss has just begun. Every moment until a flood is detected costs packets.</summary>
     public static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>An armed program without a heartbeat stops limiting after this time: nobody else would stand it down.</summary>
+    /// <summary>An armed program stops rate limiting after this long without a heartbeat, because only the agent can disarm it.</summary>
     public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Fewer lost packets in one reading are noise, such as stray packets to a socket that is not yet known as unread.</summary>
+    /// <summary>
+    /// The lowest loss per reading that counts. Less is noise, such as stray packets to a socket not yet classified as unread.
+    /// </summary>
     public const int MinLoss = 25;
 
     private readonly Dictionary<PoolId, Flood> _floods = [];
@@ -34,7 +36,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 
     /// <param name="lost">The node's packet loss in the last interval.</param>
     /// <param name="socketDrops">The datagrams that the sockets of each role dropped in that interval.</param>
-    /// <returns>The packets since the previous call that mode guard dropped or would have dropped.</returns>
+    /// <returns>The packets that guard mode dropped, or would have dropped, since the previous call.</returns>
     public IReadOnlyList<CounterStatus> Update(
         FilterMode mode,
         LossStatus lost,
@@ -59,7 +61,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
         return drops;
     }
 
-    /// <summary>Forgets all floods, which stands the guard down.</summary>
+    /// <summary>Forgets all floods, which disarms the guard.</summary>
     public void Reset(string cause)
     {
         _floods.Clear();
@@ -95,7 +97,8 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
             _floods.Add(pool, flood);
         }
 
-        // Loss at another role's sockets may or may not come from this flood. It holds the pool to its limit, but does not shrink it.
+        // Loss at another role's sockets may be unrelated to this flood. It stops the pool from exceeding its limit, but does not shrink
+        // the pool.
         var hasOtherLoss = traffic.HasLoss && !traffic.HasOwnLoss;
         var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce && !hasOtherLoss;
         flood.Update(traffic, mayExceedLimit ? Flood.MaxShare : 1);

@@ -10,8 +10,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>Reads the kernel's counters of lost packets. It runs four times a second, so it reuses its buffer.</summary>
-/// <param name="proc">Where procfs is.</param>
-/// <param name="missedBy">The missed packets of an interface, by its index; null when it is gone.</param>
+/// <param name="proc">The procfs mount point.</param>
+/// <param name="missedBy">Returns an interface's missed packet count by interface index, or null if the interface no longer exists.</param>
 internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
 {
     private readonly Dictionary<string, ulong> _last = [];
@@ -25,7 +25,8 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         var droppedByNode =
             Growth("snmp", () => ParseUdp(ReadFile("snmp")), problem) + Growth("snmp6", () => ParseUdp6(ReadIpv6File("snmp6")), problem);
 
-        // A socket's own counter includes bad checksums, and the node's counter includes every socket. A loss shows in both.
+        // Per-socket counters include bad checksums, and the node-wide counter includes unrelated sockets. Real loss appears in both, so
+        // take the minimum.
         var udp = Math.Min(droppedBySockets, droppedByNode);
         var softnet = Growth("softnet_stat", () => ParseSoftnet(ReadFile("softnet_stat")), problem);
         var missed = 0UL;
@@ -43,10 +44,13 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return new LossReading((udp | softnet | missed) == 0 ? null : total, socketDrops);
     }
 
-    /// <summary>InErrors is not used: it includes bad checksums, which anybody can send to an idle node.</summary>
+    /// <summary>
+    /// Whether the counter measures drops for lack of memory or buffer space. InErrors is excluded because it includes bad checksums, which
+    /// any sender can cause on an idle node.
+    /// </summary>
     private static bool IsShortage(ReadOnlySpan<byte> name) => name.SequenceEqual("RcvbufErrors"u8) || name.SequenceEqual("MemErrors"u8);
 
-    /// <summary>Two lines begin with "Udp:", one with names and one with numbers.</summary>
+    /// <summary>Parses /proc/net/snmp, which has two "Udp:" lines: counter names, then their values.</summary>
     private static ulong ParseUdp(ReadOnlySpan<byte> file)
     {
         var start = file.IndexOf("\nUdp: "u8);
@@ -63,7 +67,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return sum;
     }
 
-    /// <summary>A name and a number on each line.</summary>
+    /// <summary>Parses /proc/net/snmp6, which has a counter name and its value on each line.</summary>
     private static ulong ParseUdp6(ReadOnlySpan<byte> file)
     {
         var sum = 0UL;
@@ -78,7 +82,9 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return sum;
     }
 
-    /// <summary>A line for each CPU, in hexadecimal: processed, dropped, and more.</summary>
+    /// <summary>
+    /// Sums the drops in /proc/net/softnet_stat. Each CPU has a line of hexadecimal columns, and the second column counts drops.
+    /// </summary>
     private static ulong ParseSoftnet(ReadOnlySpan<byte> file)
     {
         var sum = 0UL;
@@ -92,7 +98,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return sum;
     }
 
-    /// <summary>Below a heading, a line for each socket (udp4_format_sock of net/ipv4/udp.c).</summary>
+    /// <summary>Parses /proc/net/udp or udp6: a header, then one line per socket (udp4_format_sock in net/ipv4/udp.c).</summary>
     private static void ParseSockets(ReadOnlySpan<byte> file, List<UdpSocket> sockets)
     {
         Next(ref file, '\n');
@@ -109,7 +115,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         }
     }
 
-    /// <summary>One word or four, each printed as a number of this little-endian machine.</summary>
+    /// <summary>Parses an address printed as one (IPv4) or four (IPv6) little-endian 32-bit words in hexadecimal.</summary>
     private static IPAddress ParseAddress(ReadOnlySpan<byte> text)
     {
         Span<byte> bytes = stackalloc byte[text.Length is 8 or 32 ? text.Length / 2 : throw new FormatException("a socket has no address")];
@@ -152,7 +158,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         }
     }
 
-    /// <summary>The first reading of a counter, and one after a reset or overflow, show no growth.</summary>
+    /// <summary>Returns a counter's increase since the last call, or 0 for the first reading and after a reset or overflow.</summary>
     private ulong Growth(string counter, Func<ulong?> read, Action<string> problem)
     {
         if (TryRead(read, problem) is not { } now)
@@ -173,7 +179,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return sockets;
     }
 
-    /// <summary>A kernel without IPv6 has no such file.</summary>
+    /// <summary>Reads an IPv6 file in /proc/net. Returns no bytes on a kernel without IPv6, where the file does not exist.</summary>
     private ReadOnlySpan<byte> ReadIpv6File(string name) => File.Exists(Path.Combine(proc, "net", name)) ? ReadFile(name) : [];
 
     private ReadOnlySpan<byte> ReadFile(string name)

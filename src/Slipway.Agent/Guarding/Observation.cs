@@ -6,13 +6,13 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Collects what 'slipway xdp report' judges. The program's counters outlive agents and configurations, so only their growth says
-/// something about the configuration in force.
+/// Collects the data that 'slipway xdp report' evaluates. The program's counters persist across agent restarts and configuration changes,
+/// so only their increase describes the active configuration.
 /// </summary>
-/// <param name="before">The counters at the beginning.</param>
+/// <param name="before">The counters at the start of the observation.</param>
 internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvider time)
 {
-    /// <summary>Every sender with more than one in so many samples is kept (the summary of Misra and Gries).</summary>
+    /// <summary>The size of the Misra-Gries summary, which retains every sender with more than one in this many samples.</summary>
     private const int KeptSenders = 256;
 
     private const int ReportedSenders = 20;

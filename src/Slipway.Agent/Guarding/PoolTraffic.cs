@@ -5,7 +5,9 @@ namespace Slipway.Agent.Guarding;
 /// <summary>The current traffic of one pool. All rates are packets per second.</summary>
 internal sealed record PoolTraffic
 {
-    /// <summary>Fewer rejected packets per second do not trouble a client, whatever the limits say.</summary>
+    /// <summary>
+    /// The minimum rejection rate that counts as abnormal. A validator client keeps up with less, regardless of the limits.
+    /// </summary>
     private const int MinRejectedRate = 5000;
 
     public required PoolId Pool { get; init; }
@@ -13,7 +15,7 @@ internal sealed record PoolTraffic
     /// <summary>The configured or default rate of the pool; null if it is unlimited.</summary>
     public required int? Limit { get; init; }
 
-    /// <summary>Everything that was sent in the last second. This rate does not depend on what the filter drops.</summary>
+    /// <summary>All packets sent to this pool in the last second, including those that the filter drops.</summary>
     public required double Sent { get; init; }
 
     public required double Accepted { get; init; }
@@ -24,7 +26,7 @@ internal sealed record PoolTraffic
     /// <summary>The part of <see cref="Rejected"/> that broke a rule other than a rate limit.</summary>
     public required double Invalid { get; init; }
 
-    /// <summary>The packets that got past the filter since the previous reading, less those that were lost afterwards.</summary>
+    /// <summary>The rate of packets that passed the filter since the previous reading, minus those lost after the filter.</summary>
     public required double Handled { get; init; }
 
     /// <summary>True if the node lost packets anywhere since the previous reading.</summary>
@@ -34,8 +36,8 @@ internal sealed record PoolTraffic
     public required bool FollowsLoss { get; init; }
 
     /// <summary>
-    /// The number of packets that were lost since the previous reading where this pool can cause loss: in NIC rings, CPU backlogs and
-    /// the sockets of its role.
+    /// The packets lost since the previous reading in places that this pool can overload: NIC rings, CPU backlogs and the sockets of its
+    /// role.
     /// </summary>
     public required double OwnLoss { get; init; }
 
@@ -44,7 +46,9 @@ internal sealed record PoolTraffic
 
     public bool HasOwnLoss => OwnLoss >= FloodGuard.MinLoss;
 
-    /// <summary>True above half of the pool. A default pool is twice the highest rate that is expected of honest senders.</summary>
+    /// <summary>
+    /// True if the traffic exceeds half of the pool's limit. A default limit is twice the highest rate expected of legitimate senders.
+    /// </summary>
     public bool IsAbnormallyHigh => Sent > NormalRate;
 
     /// <summary>True if the filter rejects most packets. For peers, who may exceed their limits, only invalid packets count.</summary>
@@ -61,7 +65,7 @@ internal sealed record PoolTraffic
                 return (double)limit / LimitTable.Headroom;
             }
 
-            // Without a pool, a flood must still activate the content rules and the per-source limits.
+            // Even if the pool is unlimited, a flood must activate the payload checks and the per-source limits.
             var hasDefault = LimitTable.Roles.Contains(Pool.Role) && LimitTable.Groups.Contains(Pool.Group);
             return hasDefault ? LimitTable.HonestRate(Pool.Role, Pool.Group, LimitScope.Total) : double.PositiveInfinity;
         }

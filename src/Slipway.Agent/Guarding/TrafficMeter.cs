@@ -7,7 +7,7 @@ namespace Slipway.Agent.Guarding;
 /// <summary>Turns readings of the filter's counters into the packet rates of each pool.</summary>
 internal sealed class TrafficMeter(TimeProvider time)
 {
-    /// <summary>Rates are averaged over at least this time, so that an honest burst does not look like a flood.</summary>
+    /// <summary>Rates are averaged over at least this time, so that a legitimate burst does not look like a flood.</summary>
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(1);
 
     /// <summary>The readings that cover the window, oldest first.</summary>

@@ -6,12 +6,12 @@ using Slipway.Xdp.Maps;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Follows the UDP sockets that get packets through the filter: those on a guarded port of the node's addresses. It tells the sockets
-/// that the validator reads from those that it only sends from, which stay full for ever and lose every stray packet.
+/// Tracks the UDP sockets behind the filter: those bound to a guarded port on the node's addresses. Distinguishes sockets that the
+/// validator reads from send-only sockets, whose receive queues stay full and drop every stray packet.
 /// </summary>
 internal sealed class ValidatorSockets(TimeProvider time)
 {
-    /// <summary>A socket counts as unread when it has held datagrams for so long, and its queue was never seen to shrink.</summary>
+    /// <summary>A socket counts as unread if its queue has been non-empty for this long and has never been seen to shrink.</summary>
     public static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(10);
 
     private Dictionary<ulong, Watched> _byInode = [];
@@ -80,10 +80,10 @@ internal sealed class ValidatorSockets(TimeProvider time)
         || _roles.GetValueOrDefault(watched.Socket.Port) != PortRole.Guarded
         || time.GetElapsedTime(watched.EmptyAt) < UnreadAfter;
 
-    /// <param name="EmptyAt">When its queue was last seen empty, or the socket first seen.</param>
+    /// <param name="EmptyAt">When the socket's queue was last seen empty, or when the socket was first seen.</param>
     private readonly record struct Watched(UdpSocket Socket, bool HasShrunk, long EmptyAt);
 }
 
 /// <summary>A line of /proc/net/udp or udp6.</summary>
-/// <param name="Drops">For any reason, also for a bad checksum.</param>
+/// <param name="Drops">Datagrams dropped for any reason, including bad checksums.</param>
 internal readonly record struct UdpSocket(ulong Inode, IPAddress Address, ushort Port, uint QueuedBytes, uint Drops);

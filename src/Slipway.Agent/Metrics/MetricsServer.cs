@@ -5,10 +5,10 @@ using Slipway.Agent.Configuration;
 namespace Slipway.Agent.Metrics;
 
 /// <summary>
-/// Answers GET /metrics on a TCP port or Unix socket. Slow and malformed requests are cut off, and the oldest connection gives way to a new
-/// one when there are too many: connections that say nothing cannot keep Prometheus out.
+/// Serves GET /metrics on a TCP port or Unix socket. Closes slow and malformed requests. At the connection limit, a new connection evicts
+/// the oldest, so idle connections cannot lock Prometheus out.
 /// </summary>
-/// <remarks>Not Kestrel: it would add several MB to an image that must stay below 7 MB.</remarks>
+/// <remarks>Kestrel is not used because it would add several MB to an image that must stay below 7 MB.</remarks>
 internal sealed class MetricsServer : IAsyncDisposable
 {
     private const int LongestRequest = 8 * 1024;
@@ -22,7 +22,7 @@ internal sealed class MetricsServer : IAsyncDisposable
     private readonly Task _serving;
     private readonly string? _path;
 
-    /// <exception cref="SocketException">The address is taken or not ours.</exception>
+    /// <exception cref="SocketException">The address is in use or is not a local address.</exception>
     public MetricsServer(MetricsConfig config, Func<string> metrics, TimeProvider time)
     {
         _metrics = metrics;
@@ -84,7 +84,7 @@ internal sealed class MetricsServer : IAsyncDisposable
             }
             catch (Exception problem) when (problem is OperationCanceledException or SocketException)
             {
-                // The caller went away; or it is the end, which the loop sees.
+                // Either the client disconnected, or the server is stopping and the loop condition ends the loop.
             }
         }
 
@@ -111,7 +111,7 @@ internal sealed class MetricsServer : IAsyncDisposable
             }
             catch (Exception problem) when (problem is OperationCanceledException or SocketException)
             {
-                // The caller went away or was too slow.
+                // The client disconnected or timed out.
             }
         }
     }

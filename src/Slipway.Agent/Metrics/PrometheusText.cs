@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Slipway.Agent.Metrics;
 
-/// <summary>The text format of Prometheus (exposition format 0.0.4): families with help and type, samples with escaped labels.</summary>
+/// <summary>
+/// Builds text in the Prometheus exposition format 0.0.4: metric families with help and type, and samples with escaped labels.
+/// </summary>
 internal sealed class PrometheusText
 {
     private readonly StringBuilder _text = new();

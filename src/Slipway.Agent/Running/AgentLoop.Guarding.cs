@@ -4,7 +4,7 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Running;
 
-/// <summary>Watches the node's losses, arms the program in mode guard, and collects the observation in every mode.</summary>
+/// <summary>Monitors the node's packet loss, arms the program in guard mode, and collects observation data in every mode.</summary>
 internal sealed partial class AgentLoop
 {
     private readonly FloodGuard _guard = new(log, time);
@@ -14,10 +14,10 @@ internal sealed partial class AgentLoop
 
     private bool IsGuarding => _plan?.Mode == FilterMode.Guard;
 
-    /// <summary>Why staked senders cannot rely on their priority; null when they can.</summary>
+    /// <summary>Why staked senders are not guaranteed priority, or null if they are.</summary>
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
-    /// <summary>Runs in each round, and also between the rounds unless the filter is off.</summary>
+    /// <summary>Reads packet loss and updates the guard. Runs in each round, and also between rounds unless the filter is off.</summary>
     public void WatchLosses()
     {
         if (_plan is not null)
@@ -74,7 +74,7 @@ internal sealed partial class AgentLoop
 
     private static int ToPercent(double share) => (int)Math.Round(100 * share);
 
-    /// <exception cref="OperationCanceledException">The agent ends.</exception>
+    /// <exception cref="OperationCanceledException">The agent is stopping.</exception>
     private async Task AwaitNextRoundAsync(CancellationToken cancellationToken)
     {
         var waited = TimeSpan.Zero;
@@ -92,7 +92,7 @@ internal sealed partial class AgentLoop
         }
     }
 
-    /// <summary>A filter that outlives its agent must not stay armed.</summary>
+    /// <summary>Disarms the guard on exit, because a filter that outlives its agent must not stay armed.</summary>
     private void Disarm()
     {
         _guard.Reset("the agent ends");

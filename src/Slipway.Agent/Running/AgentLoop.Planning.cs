@@ -12,10 +12,10 @@ internal sealed partial class AgentLoop
     private DateTimeOffset? _beatAt;
     private IReadOnlyList<IPAddress> _addresses = [];
 
-    /// <summary>True when the kernel has new tables.</summary>
+    /// <summary>Updates the plan if needed and writes it to the kernel. Returns true if new tables were written.</summary>
     private bool Plan(bool changed)
     {
-        // If the addresses cannot be listed now, the last known ones stay: without addresses the filter would match nothing.
+        // If listing fails, keep the last known addresses, because a filter without addresses matches nothing.
         Try(() => _addresses = ownAddresses());
         if (changed || _plan is null || HaveAddressesChanged(_plan))
         {
@@ -41,7 +41,7 @@ internal sealed partial class AgentLoop
     private bool HaveAddressesChanged(FilterPlan plan) =>
         !plan.OwnAddresses.SequenceEqual(FilterPlan.OwnAddressesOf(_watch.Config, _addresses));
 
-    /// <summary>Runs after the kernel got new tables.</summary>
+    /// <summary>Writes tables.json and frees memory after new tables were written to the kernel.</summary>
     private void Settle()
     {
         if (_files.WriteTables(_plan!, _watch.Config.Status) is { } problem)

@@ -12,8 +12,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Running;
 
 /// <summary>
-/// The main loop: each second it brings the kernel in line with configuration, stake and interfaces. No failure ends it: the status
-/// reports the problem, and the next round tries again.
+/// The agent's main loop. Once a second it reconciles the kernel with the configuration, stake and interfaces. A failure never stops the
+/// loop: the status reports the problem, and the next round retries.
 /// </summary>
 internal sealed partial class AgentLoop(
     AgentPaths paths,
@@ -54,7 +54,7 @@ internal sealed partial class AgentLoop(
             }
             catch (OperationCanceledException)
             {
-                // The loop ends below.
+                // The loop condition handles the cancellation.
             }
         }
 
@@ -66,7 +66,7 @@ internal sealed partial class AgentLoop(
         }
     }
 
-    /// <summary>Brings everything up to date once.</summary>
+    /// <summary>Runs one reconciliation round.</summary>
     public async Task RoundAsync(CancellationToken cancellationToken)
     {
         _problems.Clear();
@@ -79,7 +79,7 @@ internal sealed partial class AgentLoop(
         _problems.AddRange(_watch.Status.Findings);
         var changed = RefreshStake(cancellationToken) || reconfigured;
         var updated = Plan(changed);
-        // The rest can wait: until now nothing was guarded since the boot.
+        // Attach before the remaining steps, because the node is unprotected from boot until this point.
         Try(() => _interfaces = _files.WithBandwidth(dataplane.Attach(_watch.Config.Interfaces, _problems.Add)));
         Try(Beat);
         WatchLosses();
@@ -128,7 +128,7 @@ internal sealed partial class AgentLoop(
 
         if (config.Stake != _source)
         {
-            // A refresh under way belongs to the old source: it ends at its own deadline and its result is ignored.
+            // Abandon any refresh from the old source. It ends at its own deadline, and its result is ignored.
             _refreshing = null;
             _refreshedAt = null;
             _source = config.Stake;
@@ -164,7 +164,9 @@ internal sealed partial class AgentLoop(
         }
     }
 
-    /// <summary>Does not wait for the answer, so that a slow RPC delays nothing else. True when the table changed.</summary>
+    /// <summary>
+    /// Starts or collects a stake refresh without blocking, so a slow RPC delays nothing else. Returns true if the table changed.
+    /// </summary>
     private bool RefreshStake(CancellationToken cancellationToken)
     {
         if (_stake is null)
@@ -178,7 +180,7 @@ internal sealed partial class AgentLoop(
             _refreshing = _stake.RefreshAsync(cancellationToken);
         }
 
-        // A file is read by now, so that a node with one is never without its stake table.
+        // A file source completes synchronously, so its stake table is available in the first round.
         if (_refreshing is { IsCompleted: true })
         {
             changed |= _refreshing is { IsCompletedSuccessfully: true, Result: true };
@@ -186,7 +188,7 @@ internal sealed partial class AgentLoop(
             _refreshedAt = time.GetTimestamp();
         }
 
-        // No packet is lost while an RPC is silent: the status shows the error, and it does not count as a problem.
+        // An unreachable RPC causes no packet loss, so its error appears in the status but does not count as a problem.
         if (_source!.File is null && _stake.LastError != _loggedStakeError)
         {
             _loggedStakeError = _stake.LastError;
@@ -201,11 +203,17 @@ internal sealed partial class AgentLoop(
         return changed;
     }
 
-    /// <summary>At boot the network may not be up yet, and a minute without a table is long.</summary>
+    /// <summary>
+    /// Returns the refresh interval, which is shorter while there is no stake table. At boot the network may not be up yet, and a full
+    /// interval is too long to wait.
+    /// </summary>
     private TimeSpan RefreshAfter(StakeKeeper stake) =>
         stake.Table.Staked == 0 && _source!.Refresh > s_firstRefresh ? s_firstRefresh : _source!.Refresh;
 
-    /// <summary>Compares in each round: drivers move or replace their interrupts when a link comes up or its queues change.</summary>
+    /// <summary>
+    /// Reapplies the affinity settings. Runs in every round, because drivers move or replace their interrupts when a link comes up or its
+    /// queues change.
+    /// </summary>
     private void KeepAffinity()
     {
         if (_watch.Config.Affinity is not { } affinity)

@@ -9,16 +9,16 @@ internal sealed record AgentPaths
 
     public string Object { get; init; } = "/usr/lib/slipway/solana_xdp.bpf.o";
 
-    /// <summary>On bpffs.</summary>
+    /// <summary>The directory on bpffs for pinned programs and maps.</summary>
     public string Pins { get; init; } = "/sys/fs/bpf/slipway";
 
-    /// <summary>Survives a reboot: the last valid configuration and the last good stake table.</summary>
+    /// <summary>The directory for state that survives a reboot: the last valid configuration and stake table.</summary>
     public string State { get; init; } = "/var/lib/slipway/xdp";
 
     public string KeptConfig => Path.Combine(State, "xdp.json");
 
     public string KeptStake => Path.Combine(State, "stake.json");
 
-    /// <summary>Original values of the settings for interrupts and queues. A reboot resets both.</summary>
+    /// <summary>The file with the original interrupt and queue affinity settings. A reboot resets both the file and the settings.</summary>
     public string AffinityMemory { get; init; } = "/run/slipway/xdp/affinity.json";
 }

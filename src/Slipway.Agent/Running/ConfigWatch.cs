@@ -5,9 +5,9 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Running;
 
 /// <summary>
-/// The configuration in force. The file is compared by content each round, since a file watcher does not notice a new bind mount. With an
-/// invalid file the last valid configuration stays in force; at the start that is the one that an earlier agent kept. When the file
-/// disappears nothing changes; at the start a missing or empty file means mode off.
+/// Tracks the active configuration. Compares the file's content in each round, because a file watcher misses a new bind mount. If the file
+/// is invalid, the last valid configuration stays active; at startup, that is the copy saved by an earlier agent. Removing the file changes
+/// nothing while the agent runs, but at startup a missing or empty file turns the filter off.
 /// </summary>
 internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider time)
 {
@@ -18,7 +18,7 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
     private byte[]? _seen;
     private byte[]? _unkept;
 
-    /// <summary>Message about what replaces a file that was invalid at the start; null otherwise.</summary>
+    /// <summary>Describes the fallback configuration if the file was invalid at startup; otherwise null.</summary>
     private string? _instead;
 
     public AgentConfig Config { get; private set; } = AgentConfig.Default;
@@ -32,10 +32,10 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
             LoadedAt = default,
         };
 
-    /// <summary>Why the configuration in force will not be there for a later start with a bad file; null when it will.</summary>
+    /// <summary>Why the active configuration could not be saved as the fallback for later starts, or null if saving did not fail.</summary>
     public string? KeepProblem { get; private set; }
 
-    /// <summary>True when another configuration is in force now; always true at the first call.</summary>
+    /// <summary>Rereads the file and returns true if the active configuration changed. The first call always returns true.</summary>
     public bool HasChanged()
     {
         byte[] content;
@@ -62,7 +62,8 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
         }
 
         _seen = content;
-        // When its document is removed, Talos restarts the service with the empty mount point. Later, an empty file is being rewritten.
+        // At startup, an empty file means that the config document was removed: Talos then restarts the service with an empty mount point.
+        // Later, it means that the file is being rewritten.
         if (content.Length == 0 && Status.Generation == 0)
         {
             return BeginWithoutFile();
@@ -80,7 +81,7 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
     }
 
     /// <summary>
-    /// Keeps a new configuration for later starts. Waits for the disk, so it runs after everything that the configuration asked for.
+    /// Saves a new configuration as the fallback for later starts. This blocks on disk I/O, so call it after applying the configuration.
     /// After a failure, such as a full disk, the next call retries.
     /// </summary>
     public void Keep()
@@ -92,7 +93,10 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
         }
     }
 
-    /// <summary>Mode off is kept too, or a bad file would later bring back the drops from before it.</summary>
+    /// <summary>
+    /// Starts with the filter off and saves that as the fallback. Otherwise a later invalid file would restore an older configuration that
+    /// drops packets.
+    /// </summary>
     private bool BeginWithoutFile()
     {
         _unkept = s_off;

@@ -6,7 +6,7 @@ namespace Slipway.Agent.Running;
 /// <summary>The addresses of this network namespace, without loopback and link-local ones.</summary>
 internal static class HostAddresses
 {
-    /// <exception cref="Slipway.Xdp.Failures.XdpException">One went while they were listed.</exception>
+    /// <exception cref="Slipway.Xdp.Failures.XdpException">The addresses changed during the listing, or netlink is unavailable.</exception>
     public static IReadOnlyList<IPAddress> List()
     {
         using var nics = new Nics();

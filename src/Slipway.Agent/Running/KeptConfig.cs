@@ -5,12 +5,12 @@ using Slipway.Agent.Files;
 namespace Slipway.Agent.Running;
 
 /// <summary>
-/// Keeps the last valid configuration for a start that finds an invalid one: a typo and a reboot must not leave a node unguarded. The file
-/// is an exact copy, and read as strictly.
+/// Saves the last valid configuration as a fallback for startup, so that a typo followed by a reboot does not leave the node unprotected.
+/// The saved file is an exact copy and is validated like the original.
 /// </summary>
 internal sealed class KeptConfig(string path)
 {
-    /// <returns>The configuration, or null when none can be used, and a message about what is in force now.</returns>
+    /// <returns>The saved configuration, or null if none is usable, and a message that says which configuration is active.</returns>
     public (AgentConfig? Config, string Message) Read()
     {
         try
@@ -37,14 +37,14 @@ internal sealed class KeptConfig(string path)
         }
     }
 
-    /// <summary>Null, or why a later start will not find it.</summary>
+    /// <summary>Saves the configuration. Returns null on success, or else the error message.</summary>
     public string? Write(byte[] content)
     {
         try
         {
             if (!Holds(content))
             {
-                // An RPC's path may hold a key.
+                // The file is owner-only because an RPC URL may contain an API key.
                 AtomicFile.Write(path, file => file.Write(content), DraftFile.OwnerOnly);
             }
 

@@ -13,10 +13,10 @@ internal sealed class StatusFiles(TimeProvider time)
     private readonly Dictionary<int, (DateTimeOffset At, InterfaceStatus Status)> _before = [];
     private DateTimeOffset _writtenAt;
 
-    /// <summary>Null, or the error message.</summary>
+    /// <summary>Writes status.json if it is due or <paramref name="now"/> is true. Returns the error message, or null.</summary>
     public string? WriteStatus(AgentStatus status, StatusConfig config, bool now)
     {
-        // In either direction: after a clock was set back the file would not be written for as long.
+        // Use the absolute difference, or setting the clock back would suspend writes until it caught up.
         if (!now && (status.WrittenAt - _writtenAt).Duration() < config.Every)
         {
             return null;
@@ -26,7 +26,7 @@ internal sealed class StatusFiles(TimeProvider time)
         return Write(Path.Combine(config.Folder, "status.json"), file => StatusJson.Write(file, status));
     }
 
-    /// <summary>Null, or the error message.</summary>
+    /// <summary>Writes tables.json. Returns the error message, or null on success.</summary>
     public string? WriteTables(FilterPlan plan, StatusConfig config) =>
         Write(Path.Combine(config.Folder, "tables.json"), file => StatusJson.Write(
                 file,

@@ -5,8 +5,8 @@ using Slipway.Agent.Files;
 namespace Slipway.Agent.Stake;
 
 /// <summary>
-/// A list of stake by address that the operator made, for nodes that reach no RPC. Nobody confirms it, so it says nothing about
-/// ports, and an address that is not in it may be a new node's.
+/// Reads stake by address from an operator-provided file, for nodes that cannot reach an RPC. The data is unverified: it provides no ports,
+/// and an unlisted address may belong to a new node.
 /// </summary>
 internal sealed class FileStakeSource(StakeConfig config) : IStakeSource
 {

@@ -2,13 +2,15 @@ namespace Slipway.Agent.Stake;
 
 internal interface IStakeSource
 {
-    /// <exception cref="StakeException">With the reason in plain words.</exception>
+    /// <exception cref="StakeException">The stake could not be read. The message explains why.</exception>
     Task<StakeTable> ReadAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>The stake could not be read; the last good table stays.</summary>
+/// <summary>The stake could not be read. The last valid table stays in use.</summary>
 internal sealed class StakeException(string message) : Exception(message)
 {
-    /// <summary>The validator on this node does not run. That is no fault, and it may come back with other ports.</summary>
+    /// <summary>
+    /// True if the local validator is not running. This is not a fault, but the validator may restart with different ports.
+    /// </summary>
     public bool ValidatorIsDown { get; init; }
 }

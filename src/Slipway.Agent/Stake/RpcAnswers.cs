@@ -2,7 +2,7 @@ using System.Collections.ObjectModel;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>Answer of a Solana RPC (JSON-RPC 2.0). Fields that the agent does not use are skipped.</summary>
+/// <summary>A Solana JSON-RPC 2.0 response. Fields that the agent does not use are skipped.</summary>
 internal sealed record RpcAnswer<T>(T? Result, RpcError? Error)
     where T : class;
 
@@ -16,7 +16,7 @@ internal sealed record VoteAccounts(RpcList<VoteAccount>? Current, RpcList<VoteA
 
 internal sealed record VoteAccount(string? NodePubkey, ulong? ActivatedStake);
 
-/// <summary>Entry of getClusterNodes: the node's sockets as gossip has them, each an address and a port.</summary>
+/// <summary>An entry of getClusterNodes: the sockets that a node advertises in gossip, each as address and port.</summary>
 internal sealed record ClusterNode
 {
     public string? Pubkey { get; init; }
@@ -45,12 +45,14 @@ internal sealed record ClusterNode
 }
 
 /// <summary>
-/// A list that passes its entries on and keeps none, so that an RPC cannot fill the agent's memory. It ends the reading of an answer when
-/// it grows too long.
+/// A list that passes each entry to a callback instead of storing it, so that an RPC response cannot exhaust the agent's memory. Aborts
+/// deserialization if there are too many entries.
 /// </summary>
 internal sealed class RpcList<T>(Action<T> passOn) : Collection<T>
 {
-    /// <summary>The main cluster has some 6,000. With two addresses for each node, one answer fills half of a table.</summary>
+    /// <summary>
+    /// Mainnet has about 6,000 entries. At this limit, with two addresses per node, one response fills half of a stake table.
+    /// </summary>
     private const int MaxEntries = StakeTable.MaxEntries / 4;
 
     private int _entries;

@@ -10,10 +10,12 @@ using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>Asks a Solana RPC for getVoteAccounts and getClusterNodes, and the validator on this node for getIdentity.</summary>
+/// <summary>
+/// Reads stake from a Solana RPC with getVoteAccounts and getClusterNodes. Also calls getIdentity if the RPC is the local validator.
+/// </summary>
 internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IStakeSource
 {
-    /// <summary>Bytes of one answer; the main cluster's are 2 to 4 MB.</summary>
+    /// <summary>The maximum response size in bytes. Mainnet responses are 2 to 4 MB.</summary>
     private const int LongestAnswer = 16 << 20;
 
     private const int LongestHeadKilobytes = 16;
@@ -21,17 +23,17 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
 
     public async Task<StakeTable> ReadAsync(CancellationToken cancellationToken)
     {
-        // For this answer alone: a minute later the name may have another address, and an idle connection is gone.
+        // Use a new handler for each refresh: by the next one, DNS may have changed and an idle connection would be closed anyway.
         using var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseCookies = false,
-            // Talos gives services the proxies of the machine config.
+            // Talos passes the machine config's proxy settings to services.
             UseProxy = !config.IsOwnValidator,
             MaxResponseHeadersLength = LongestHeadKilobytes,
             MaxResponseDrainSize = 0,
-            // Requests say that they are a connection's last. Agave's server closes it then without a word, and the client would use it
-            // again.
+            // Never reuse a connection. Requests send "Connection: close", and Agave's server then closes the connection without announcing
+            // it, so the client would try to reuse it.
             PooledConnectionLifetime = TimeSpan.Zero,
         };
         using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
@@ -49,7 +51,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
         }
     }
 
-    /// <summary>Lists of an answer give each entry to the join as soon as it is read.</summary>
+    /// <summary>Returns serializer options that pass each list entry to the join as soon as it is parsed.</summary>
     private static JsonSerializerOptions PassingOnTo(StakeJoin join) =>
         new(AgentJson.Default.Options)
         {
@@ -69,7 +71,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
     private static JsonTypeInfo<RpcAnswer<T>> TypeOf<T>(JsonSerializerOptions json)
         where T : class => (JsonTypeInfo<RpcAnswer<T>>)json.GetTypeInfo(typeof(RpcAnswer<T>));
 
-    /// <summary>Identity of the validator on this node, which may get another one while it runs. Null for any other RPC.</summary>
+    /// <summary>Returns the local validator's current identity, which can change while it runs. Returns null for a remote RPC.</summary>
     private async Task<string?> IdentityAsync(HttpClient client, CancellationToken cancellationToken)
     {
         if (!config.IsOwnValidator)
@@ -109,7 +111,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
                 ),
             };
             request.Headers.ConnectionClose = true;
-            // Never held as a whole: the client would keep its buffers for the next answer, and an RPC could fill the agent's memory.
+            // Stream the response. If it were buffered, the client would retain its buffers, and an RPC could exhaust the agent's memory.
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             if (response.StatusCode != HttpStatusCode.OK)
             {
@@ -148,13 +150,13 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
                 $"the name {config.Rpc!.Host} cannot be resolved",
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
                 $"no trusted connection: {problem.GetBaseException().Message.TrimEnd('.')}",
-            // The outer message often says no more than that there is an inner one.
+            // The outer exception's message often only refers to the inner exception.
             _ => problem.GetBaseException().Message.TrimEnd('.'),
         };
 
     /// <summary>
-    /// The text goes to logs and terminals, where line ends and escape sequences would pass for the agent's own. .NET's messages quote what
-    /// the server sent.
+    /// Truncates the text and replaces control characters with spaces. Exception messages quote the server's data, which could otherwise
+    /// inject log lines or terminal escape sequences.
     /// </summary>
     public static string OneLine(string text) =>
         string.Concat(

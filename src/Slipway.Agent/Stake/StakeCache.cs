@@ -3,18 +3,20 @@ using Slipway.Agent.Files;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>The last good table as a file: the staked nodes, and nothing that may change while the agent is down.</summary>
+/// <summary>
+/// The on-disk form of the last valid stake table. It holds only the stakes, and omits data that may change while the agent is down.
+/// </summary>
 internal sealed record KeptStake
 {
     public required DateTimeOffset TakenAt { get; init; }
 
     public required string Source { get; init; }
 
-    /// <summary>By address.</summary>
+    /// <summary>The stake of each IP address.</summary>
     public required Dictionary<string, ulong> Lamports { get; init; }
 }
 
-/// <summary>Keeps the last good table on disk. A damaged file counts as none.</summary>
+/// <summary>Stores the last valid stake table on disk. A corrupt file is treated as missing.</summary>
 internal sealed class StakeCache(string path)
 {
     public const int LargestFile = 16 << 20;

@@ -5,12 +5,12 @@ using Slipway.Xdp;
 namespace Slipway.Agent.Stake;
 
 /// <summary>
-/// Joins vote accounts (stake) to gossip (addresses) by the node's identity. Several vote accounts of one node, and several
-/// nodes at one address, add up. Invalid entries are skipped; with too many of them the answer is refused.
+/// Joins vote accounts (stake) with gossip entries (addresses) by node identity. Stake is summed over a node's vote accounts and over nodes
+/// that share an address. Invalid entries are skipped, and too many of them invalidate the response.
 /// </summary>
 internal sealed class StakeJoin(string? identity, long minimumSol)
 {
-    /// <summary>In percent. Of the main cluster's stake all but a few hundredths has an address.</summary>
+    /// <summary>The minimum percentage of stake that must have a gossip address. On mainnet, almost all stake has one.</summary>
     private const int MinLocated = 75;
 
     public const ulong LamportsPerSol = 1_000_000_000;
@@ -36,7 +36,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
         _all += stake;
     }
 
-    /// <summary>All votes come before the first node.</summary>
+    /// <summary>Adds a gossip entry. All vote accounts must be added first.</summary>
     public void Add(ClusterNode node)
     {
         _entries++;
@@ -51,7 +51,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             _own = Contact(key, node);
         }
 
-        // Gossip and TVU are where a node sends from; they are one address, save for a node behind odd routing.
+        // A node sends from its gossip and TVU addresses, which are the same unless its routing is unusual.
         var stake = _stakes.Remove(key, out var held) ? held : 0;
         var places = new[] { node.Gossip, node.Tvu }.Select(AddressOf).OfType<IPAddress>().Distinct().ToList();
         _located += places.Count > 0 ? stake : 0;
@@ -60,11 +60,13 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             _lamports[address] = Sum(_lamports.GetValueOrDefault(address), stake);
         }
 
-        // An entry without any address is a node that hides, not an error.
+        // An entry with no address at all is valid: the node does not advertise one.
         _odd += places.Count == 0 && (node.Gossip ?? node.Tvu) is not null ? 1 : 0;
     }
 
-    /// <exception cref="StakeException">Over a tenth of the entries are invalid, nobody has stake, or gossip is incomplete.</exception>
+    /// <exception cref="StakeException">
+    /// Over a tenth of the entries are invalid, no node has stake, or the gossip data is incomplete.
+    /// </exception>
     public StakeTable Table(DateTimeOffset takenAt, string source)
     {
         if (_odd * 10 > _entries)
@@ -113,7 +115,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
         return new OwnContact(
             key,
             node.ShredVersion ?? 0,
-            // A port with two roles is not learnt: no check fits both.
+            // Skip a port that has two roles, because no payload check fits both.
             [
                 .. ports
                     .GroupBy(port => (port.Address, port.Protocol, port.Port))
@@ -125,7 +127,9 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
 
     private static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 
-    /// <summary>Refuses a scope ("%1"): packets carry none, so one address would count as several.</summary>
+    /// <summary>
+    /// Parses an address and port. Rejects an IPv6 scope ID ("%1"), because packets carry none and one address would count as several.
+    /// </summary>
     private static IPEndPoint? ParseSocket(string? socket) =>
         socket is not null && !socket.Contains('%', StringComparison.Ordinal) && IPEndPoint.TryParse(socket, out var endPoint)
             ? endPoint
@@ -137,6 +141,6 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
         return address is not null && Addresses.IsSource(address) ? address : null;
     }
 
-    /// <summary>Stops at the largest number instead of overflowing to a small one.</summary>
+    /// <summary>Adds two values, saturating instead of overflowing.</summary>
     private static ulong Sum(ulong one, ulong other) => one > ulong.MaxValue - other ? ulong.MaxValue : one + other;
 }

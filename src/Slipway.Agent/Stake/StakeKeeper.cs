@@ -3,18 +3,18 @@ using Slipway.Agent.Configuration;
 namespace Slipway.Agent.Stake;
 
 /// <summary>
-/// Holds the last good table. A silent, wrong or incomplete source must not cause drops: learnt ports expire, and a table with other
-/// stakeholders is not accepted at once. Ages use the monotonic clock.
+/// Holds the last valid stake table and prevents an unreachable, wrong or incomplete source from causing drops. Learned ports expire, and a
+/// table with mostly different stakeholders is accepted only after a delay. Timeouts use the monotonic clock.
 /// </summary>
 internal sealed class StakeKeeper
 {
     /// <summary>
-    /// After this time another cluster's table is accepted. Until then its nodes count as known. A stakeholder that answers leave out stays
-    /// one for as long at least.
+    /// The delay before another cluster's table is accepted; until then its nodes count as known peers. Also the minimum time that an
+    /// address keeps its stake after it disappears from responses.
     /// </summary>
     private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
 
-    /// <summary>Stake changes with each epoch, and an epoch of the main cluster takes two days at most.</summary>
+    /// <summary>The age at which a stake file is stale. Stake changes every epoch, and a mainnet epoch lasts at most two days.</summary>
     private static readonly TimeSpan s_listLasts = TimeSpan.FromDays(2);
 
     private readonly StakeConfig _config;
@@ -22,7 +22,10 @@ internal sealed class StakeKeeper
     private readonly StakeCache _cache;
     private readonly TimeProvider _time;
 
-    /// <summary>By address without stake: the most that accepted answers gave it the day before and today; null when none had it.</summary>
+    /// <summary>
+    /// Each address's highest stake in the accepted responses of the previous and the current day; null if it was absent that day. Keys
+    /// have Lamports set to 0.
+    /// </summary>
     private Dictionary<StakedAddress, (ulong? Before, ulong? Today)> _lamports;
 
     private StakeTable _accepted;
@@ -33,7 +36,10 @@ internal sealed class StakeKeeper
     private long _dayBeganAt;
     private long _rejectedSince;
 
-    /// <param name="cache">Where the last good table outlives the agent. A list is kept beside that, only for its age.</param>
+    /// <param name="cache">
+    /// The path at which the last valid table is cached across restarts. A table from a stake file is cached next to it, only to track its
+    /// age.
+    /// </param>
     public StakeKeeper(StakeConfig config, IStakeSource source, string cache, TimeProvider time)
     {
         _config = config;
@@ -48,23 +54,23 @@ internal sealed class StakeKeeper
 
     public StakeTable Table { get; private set; }
 
-    /// <summary>Why the newest attempt did not give a table; null when it did.</summary>
+    /// <summary>Why the last refresh failed, or null if it succeeded.</summary>
     public string? LastError { get; private set; }
 
-    /// <summary>The last attempt found that the validator on this node does not run.</summary>
+    /// <summary>True if the last refresh found that the local validator is not running.</summary>
     public bool ValidatorIsDown { get; private set; }
 
-    /// <summary>The table was good but could not be kept on disk.</summary>
+    /// <summary>Why a valid table could not be written to the cache, or null.</summary>
     public string? CacheError { get; private set; }
 
     public long Refreshes { get; private set; }
 
     public long Failures { get; private set; }
 
-    /// <summary>By the node's clock; a clock that was ahead makes no negative age.</summary>
+    /// <summary>The table's age by the wall clock. Never negative, even if the clock was set back.</summary>
     public TimeSpan? Age => Table.Stakes.Count == 0 ? null : TimeSpan.FromTicks(Math.Max((_time.GetUtcNow() - Table.TakenAt).Ticks, 0));
 
-    /// <summary>Why the table is not fresh; null when it is.</summary>
+    /// <summary>Why the table is stale, or null if it is fresh.</summary>
     public string? Stale
     {
         get
@@ -83,7 +89,10 @@ internal sealed class StakeKeeper
         }
     }
 
-    /// <summary>True when the table changed or was confirmed. Every failure is counted and becomes <see cref="LastError"/>.</summary>
+    /// <summary>
+    /// Reads the source and returns true if the table changed or was confirmed. Each failure is counted and stored in
+    /// <see cref="LastError"/>.
+    /// </summary>
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         var before = Table;
@@ -113,7 +122,7 @@ internal sealed class StakeKeeper
         }
         catch (Exception problem) when (!cancellationToken.IsCancellationRequested)
         {
-            // Nobody awaits a refresh, so a bug would otherwise freeze the table silently.
+            // No caller awaits a refresh, so without this handler a bug would stop table updates unnoticed.
             Failures++;
             var message = RpcStakeSource.OneLine($"{problem.GetType().Name}: {problem.Message}");
             LastError = $"{_config.Source}: unexpected error in the agent: {message}";
@@ -122,7 +131,10 @@ internal sealed class StakeKeeper
         }
     }
 
-    /// <summary>True when the source has just been silent for too long, and the table is less than it was.</summary>
+    /// <summary>
+    /// Marks the table as outdated and drops the learned contact info if the source has not confirmed it in time. Returns true if this
+    /// changed the table.
+    /// </summary>
     public bool Expire() => Table.IsCurrent && _time.GetElapsedTime(_acceptedAt) >= _config.TrustedFor && Forget();
 
     private bool Forget()
@@ -137,7 +149,10 @@ internal sealed class StakeKeeper
         return true;
     }
 
-    /// <summary>Talos writes a list's file anew at each boot, which must not make the same stakes younger.</summary>
+    /// <summary>
+    /// Keeps the cached timestamp if a stake file's content is unchanged. Talos rewrites the file at each boot, which must not reset its
+    /// age.
+    /// </summary>
     private StakeTable KeepAge(StakeTable table) =>
         _config.File is not null && _kept is { } kept && kept.TakenAt < table.TakenAt && kept.Stakes.SequenceEqual(table.Stakes)
             ? table with
@@ -146,10 +161,10 @@ internal sealed class StakeKeeper
             }
             : table;
 
-    /// <summary>Null when the table is accepted, otherwise the reason.</summary>
+    /// <summary>Accepts the table unless it appears to belong to another cluster. Returns the reason for a rejection, or null.</summary>
     private string? Consider(StakeTable table)
     {
-        // The operator chose the file, and also another RPC in the configuration.
+        // A stake file or a changed RPC URL is the operator's explicit choice, so accept its table immediately.
         if (_config.File is not null || _accepted.Staked == 0 || _accepted.Source != table.Source || _dayOld.SharesMostStakeWith(table))
         {
             return Accept(table);
@@ -166,7 +181,7 @@ internal sealed class StakeKeeper
             return Accept(table);
         }
 
-        // The validator may be in that other cluster by now: then the ports and the shred version of before would stop all that it needs.
+        // The validator may have moved to that other cluster, where the previous ports and shred version would block its traffic.
         Forget();
         Table = _accepted.WithKnown(table);
         return $"{table.Source}: most of the stake is at other addresses than before: is that another cluster? It is ignored for a "
@@ -176,7 +191,8 @@ internal sealed class StakeKeeper
 
     private string? Accept(StakeTable table)
     {
-        // Compared with the last table, an answer that changes by a third each minute would be another cluster's within two.
+        // Replace the baseline only once a day. If it were the previous table, responses that change by a third each minute could drift to
+        // another cluster within two minutes.
         if (_dayOld.Source != table.Source || _time.GetElapsedTime(_dayBeganAt) >= s_day)
         {
             _lamports = _lamports
@@ -193,9 +209,9 @@ internal sealed class StakeKeeper
     }
 
     /// <summary>
-    /// Adds the answer and returns all addresses of today and the day before, each with its largest stake. Otherwise an RPC with gaps in
-    /// its gossip would turn real stakeholders into strangers; nodes that left look the same. No answer crowds anybody out: new addresses
-    /// get free room only, the largest stakes first, and those without stake only up to half of the table.
+    /// Merges the response and returns every address seen today or the day before, each with its highest stake. Otherwise gaps in an RPC's
+    /// gossip, which look like departed nodes, would turn staked peers into unknown senders. Existing entries are never evicted: new
+    /// addresses fill free capacity, highest stake first, and unstaked addresses fill at most half of the table.
     /// </summary>
     private IReadOnlyList<StakedAddress> Remember(StakeTable table)
     {

@@ -4,10 +4,10 @@ using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>Addresses in the cluster's gossip with their stake, from one good answer.</summary>
+/// <summary>The addresses in the cluster's gossip and their stake, from one valid response.</summary>
 internal sealed record StakeTable
 {
-    /// <summary>The main cluster has some 6,000; the filter's table takes 100,000.</summary>
+    /// <summary>The capacity of the filter's peer table. Mainnet has about 6,000 entries.</summary>
     public const int MaxEntries = 100_000;
 
     public static StakeTable Empty { get; } =
@@ -18,31 +18,33 @@ internal sealed record StakeTable
             Stakes = [],
         };
 
-    /// <summary>For people: the clock may have been wrong then, or be wrong now.</summary>
+    /// <summary>When the table was read. For display only, because the wall clock may have been wrong then or be wrong now.</summary>
     public required DateTimeOffset TakenAt { get; init; }
 
-    /// <summary>Where it comes from, for people.</summary>
+    /// <summary>The display name of the table's source.</summary>
     public required string Source { get; init; }
 
-    /// <summary>Each address once, with the stake of all identities there together; the largest first.</summary>
+    /// <summary>One entry per address, with the total stake of all identities at that address, in descending order of stake.</summary>
     public required IReadOnlyList<StakedAddress> Stakes { get; init; }
 
     /// <summary>
-    /// The node's own entry; null when no identity is known or gossip does not have it, and after the source was silent for too long.
+    /// This node's contact info. Null if its identity is unknown or not in gossip, or if the source has been unreachable for too long.
     /// </summary>
     public OwnContact? Own { get; init; }
 
-    /// <summary>A live source confirmed it recently, so that an address that is not in it is a stranger's.</summary>
+    /// <summary>
+    /// True if a live source confirmed the table recently, so that an unlisted address can be treated as an unknown sender.
+    /// </summary>
     public bool IsCurrent { get; init; }
 
-    /// <summary>Entries that were no keys, addresses or amounts and were passed over.</summary>
+    /// <summary>The number of entries that were skipped for an invalid key, address or amount.</summary>
     public int Odd { get; init; }
 
-    /// <summary>Addresses with stake.</summary>
+    /// <summary>The number of addresses with stake.</summary>
     public int Staked => Stakes.Count(address => address.Lamports > 0);
 
-    /// <param name="lamports">By address, as it stands in files.</param>
-    /// <exception cref="FormatException">With the entry that is wrong.</exception>
+    /// <param name="lamports">The stake of each address, as stored in files.</param>
+    /// <exception cref="FormatException">An entry is invalid, or there are too many.</exception>
     public static IReadOnlyList<StakedAddress> Parse(Dictionary<string, ulong> lamports)
     {
         if (lamports.Count > MaxEntries)
@@ -67,10 +69,7 @@ internal sealed record StakeTable
         return Sorted(stakes.Select(stake => stake.Key with { Lamports = stake.Value }));
     }
 
-    /// <summary>
-    /// In the order of <see cref="Stakes"/>; where stake is equal, by the bytes of the address, so that the same cluster gives the same
-    /// table.
-    /// </summary>
+    /// <summary>Sorts by descending stake, then by address, so that the same cluster always produces the same table.</summary>
     public static IReadOnlyList<StakedAddress> Sorted(IEnumerable<StakedAddress> addresses)
     {
         StakedAddress[] sorted = [.. addresses];
@@ -78,7 +77,7 @@ internal sealed record StakeTable
         return sorted;
     }
 
-    /// <summary>Whether one of these addresses is in it.</summary>
+    /// <summary>Whether the table contains any of the addresses.</summary>
     public bool Has(IReadOnlyList<IPAddress> addresses)
     {
         var wanted = addresses.Select(address => StakedAddress.Create(address, 0)).ToHashSet();
@@ -86,8 +85,8 @@ internal sealed record StakeTable
     }
 
     /// <summary>
-    /// Whether most of the stake is where it was. The stake that an address has in both tables is shared, and it must be half of either
-    /// total: an answer that lacks old stakeholders fails by the older table, and one with a few huge new ones by its own.
+    /// Whether the stake that both tables have at the same addresses is at least half of each table's total. Using both totals detects a
+    /// response that omits existing stakeholders as well as one that adds a few huge new ones.
     /// </summary>
     public bool SharesMostStakeWith(StakeTable other)
     {
@@ -96,7 +95,9 @@ internal sealed record StakeTable
         return shared * 2 >= UInt128.Max(Sum(Stakes.Select(entry => entry.Lamports)), Sum(other.Stakes.Select(entry => entry.Lamports)));
     }
 
-    /// <summary>Adds the other's addresses as known ones without stake, as many as a table may have.</summary>
+    /// <summary>
+    /// Returns a copy that includes the other table's addresses as known peers without stake, up to the table's capacity.
+    /// </summary>
     public StakeTable WithKnown(StakeTable other)
     {
         var here = Stakes.Select(entry => entry with { Lamports = 0 }).ToHashSet();
@@ -104,15 +105,17 @@ internal sealed record StakeTable
         return this with { Stakes = Sorted(Stakes.Concat(added.Take(MaxEntries - Stakes.Count))) };
     }
 
-    /// <summary>The sum of 100,000 false entries may exceed a ulong.</summary>
+    /// <summary>Sums in 128 bits, because 100,000 bogus entries could overflow a ulong.</summary>
     private static UInt128 Sum(IEnumerable<ulong> lamports) => lamports.Aggregate(UInt128.Zero, (sum, stake) => sum + stake);
 }
 
 /// <summary>Contact info of this node's validator in the cluster's gossip.</summary>
-/// <param name="Identity">In base58.</param>
-/// <param name="ShredVersion">0 when it says none.</param>
-/// <param name="Ports">Its UDP and TCP ports with their roles.</param>
+/// <param name="Identity">The validator's identity, in base58.</param>
+/// <param name="ShredVersion">The shred version, or 0 if none is reported.</param>
+/// <param name="Ports">The validator's UDP and TCP ports with their roles.</param>
 internal sealed record OwnContact(string Identity, ushort ShredVersion, IReadOnlyList<LearntPort> Ports);
 
-/// <param name="Address">Where gossip says that the port is. The same identity may be on another machine.</param>
+/// <param name="Address">
+/// The address that gossip advertises for the port. It may belong to another machine that runs the same identity.
+/// </param>
 internal sealed record LearntPort(IPAddress Address, TransportProtocol Protocol, ushort Port, PortRole Role);

@@ -3,12 +3,10 @@ using System.Net;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>
-/// An address that gossip knows, and the stake there: 24 bytes, for a cluster has thousands of them and a table may have 100,000.
-/// </summary>
-/// <param name="High">The first eight bytes of the IPv6 address in network order; of IPv4 it is ::ffff:a.b.c.d.</param>
-/// <param name="Low">The other eight.</param>
-/// <param name="Lamports">0 for a node in gossip without enough of it.</param>
+/// <summary>A gossip address and its stake, packed into 24 bytes because a table may have 100,000 entries.</summary>
+/// <param name="High">The first eight bytes of the IPv6 address in network order. IPv4 addresses are mapped to ::ffff:a.b.c.d.</param>
+/// <param name="Low">The last eight bytes of the address.</param>
+/// <param name="Lamports">The stake, or 0 for a node that has less than the minimum stake.</param>
 internal readonly record struct StakedAddress(ulong High, ulong Low, ulong Lamports)
 {
     private const int Bytes = 16;
@@ -25,8 +23,8 @@ internal readonly record struct StakedAddress(ulong High, ulong Low, ulong Lampo
     }
 
     /// <summary>
-    /// By all bits and a seed of the process. A ulong's own hash is the XOR of its halves: an RPC could invent addresses that all have the
-    /// same one, and a dictionary of 100,000 takes ten seconds then.
+    /// Hashes all address bits with a per-process seed. The default ulong hash XORs its halves, so a malicious RPC could send colliding
+    /// addresses, and filling a dictionary with 100,000 of them takes ten seconds.
     /// </summary>
     public override int GetHashCode() => HashCode.Combine((uint)High, (uint)(High >> 32), (uint)Low, (uint)(Low >> 32));
 

@@ -112,12 +112,12 @@ internal static class CommandGuesses
             return null;
         }
 
-        // The parser skips unknown words, so it reads 'get nodes' as the command 'nodes'. Only the tokens have the order that was typed.
+        // The parser skips unknown words, so it reads 'get nodes' as the command 'nodes'. Only the token list preserves the typed order.
         var tokens = parsed.Tokens.Where(token => token.Type == TokenType.Command || unknown.Contains(token.Value)).ToList();
         var words = tokens.ConvertAll(token => token.Value);
         var hint = FindHint(words.Take(2));
 
-        // If the second word is a command, it names the object. 'reset validator' must not lead to the command that resets a node.
+        // If the second word is a command, it is the object of the first. For example, 'reset validator' must not suggest resetting a node.
         var namesObject = tokens is [_, { Type: TokenType.Command }, ..];
         hint ??= namesObject ? FindHint([words[1], words[0]]) : FindHint(words.Take(1));
         if (hint is null)
@@ -130,8 +130,8 @@ internal static class CommandGuesses
     }
 
     /// <summary>
-    /// True for the guesses that were released as usage errors even with --help. All others were released with a help page and exit
-    /// code 0, so do not add to this list.
+    /// True for the guesses that are usage errors even with --help. For compatibility with released behavior, all others print help and
+    /// exit with code 0, so do not extend this list.
     /// </summary>
     public static bool RejectsHelp(Command parent, string word) =>
         (parent, word) switch

@@ -17,7 +17,9 @@ namespace Slipway.Cli.Commands;
 /// <summary>All commands of slipway.</summary>
 internal static class CommandTree
 {
-    /// <param name="rehearse">The rehearsal itself, in its own program; null for what starts that program.</param>
+    /// <param name="rehearse">
+    /// The real 'rehearse' command, passed by the rehearsal program. If null, 'rehearse' launches that program.
+    /// </param>
     public static RootCommand Build(SlipwayCommand? rehearse = null)
     {
         var root = new RootCommand(
@@ -143,7 +145,7 @@ internal static class CommandTree
             new CompletionCommand(),
             new VersionCommand(),
         };
-        // Its users know no other, whichever program hosts the commands.
+        // Help always shows the name 'slipway', regardless of which executable hosts the commands.
         root.HelpName = "slipway";
         return root;
     }

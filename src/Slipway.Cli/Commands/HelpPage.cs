@@ -11,7 +11,7 @@ namespace Slipway.Cli.Commands;
 /// <param name="width">The terminal's width, or <see cref="Narrow.Unlimited"/> for a pipe or a file.</param>
 internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 {
-    /// <summary>On a terminal, a longer name gets a line of its own, so that descriptions keep their room.</summary>
+    /// <summary>On a terminal, a longer name is printed on its own line, to leave room for the descriptions.</summary>
     private const int LongestName = 24;
 
     public override bool ClearsParseErrors => true;
@@ -58,7 +58,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
         }
     }
 
-    /// <summary>From the root to the command.</summary>
+    /// <summary>Returns the commands on the path from the root to this command.</summary>
     private static List<Command> PathTo(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? [.. PathTo(parent), command] : [command];
 
@@ -84,11 +84,11 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 
     private static string Label(Argument argument) => $"<{argument.HelpName ?? argument.Name}>";
 
-    /// <param name="path">The command's name, after the names of the groups that contain it.</param>
+    /// <param name="path">The command's name, preceded by the names of its parent groups.</param>
     private static Command FindCommand(Command root, string path) =>
         path.Split(' ').Aggregate(root, (parent, name) => parent.Subcommands.Single(below => below.Name == name));
 
-    /// <summary>A list has the first clause of each description; the command's own page has the rest.</summary>
+    /// <summary>Returns the first clause of the description, for command lists. The command's own help page shows the full text.</summary>
     private static string Summarize(Command command) => EndOfClause().Split(command.Description ?? "")[0];
 
     private static (string, string) Row(Command command) => (command.Name, Summarize(command));
@@ -136,7 +136,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
         return lines;
     }
 
-    /// <summary>A long command goes on after a backslash, so that it can still be copied.</summary>
+    /// <summary>Formats an example. A long command is wrapped with backslashes, so that it can still be pasted into a shell.</summary>
     private IEnumerable<string> Lines(Example example)
     {
         const string Indent = "    ";
@@ -166,7 +166,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
     [GeneratedRegex("[;:.] ")]
     private static partial Regex EndOfClause();
 
-    /// <summary>A word of the shell with its quotes; an option stays with its value.</summary>
+    /// <summary>Matches a shell word including its quotes, or an option together with its value.</summary>
     [GeneratedRegex("""(?:--?[a-z][\w-]* (?![-|>]))?(?:'[^']*'|"[^"]*"|\S)+""")]
     private static partial Regex ShellWord();
 }

@@ -6,7 +6,9 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>The repeatable <c>--node</c>, which limits a command to some nodes: names, addresses, and lists of them.</summary>
+/// <summary>
+/// The repeatable <c>--node</c> option, which limits a command to some nodes. Accepts names, addresses and comma-separated lists.
+/// </summary>
 internal sealed class NodesOption : Option<string[]>
 {
     public NodesOption(string description = "only these nodes (default: all)")
@@ -16,7 +18,9 @@ internal sealed class NodesOption : Option<string[]>
         HelpName = "name|address,…";
     }
 
-    /// <summary>Creates the option of a command that always covers the whole cluster.</summary>
+    /// <summary>
+    /// Creates the option for a command that always covers the whole cluster, where it only gives the addresses to connect to.
+    /// </summary>
     public static NodesOption ForFinding() =>
         new("without a spec, find the cluster at these addresses (default: those in the talosconfig)");
 
@@ -24,7 +28,7 @@ internal sealed class NodesOption : Option<string[]>
     public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec) =>
         ChosenNodes.Select(spec, spec.Nodes, context.Get(this) ?? []);
 
-    /// <summary>The same cluster, of which a run changes only the named nodes.</summary>
+    /// <summary>Returns a copy of the session in which a run changes only the named nodes.</summary>
     public ClusterSession Limit(CommandContext context, ClusterSession session) =>
         context.Get(this) is [_, ..]
             ? session with

@@ -7,7 +7,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>Hints for a refused command line whose options are those of talosctl or terraform.</summary>
+/// <summary>Suggests fixes for a rejected command line that uses options from talosctl or terraform.</summary>
 internal sealed class OptionHabits(ParseResult parsed, string folder)
 {
     private readonly Command _command = parsed.CommandResult.Command;
@@ -17,7 +17,9 @@ internal sealed class OptionHabits(ParseResult parsed, string folder)
         .. parsed.Tokens.SelectMany(token => token.Value.StartsWith('-') ? token.Value.Split('=', 2) : [token.Value]),
     ];
 
-    /// <summary>Moves options such as -n from before the command, where talosctl takes them too, to its other options.</summary>
+    /// <summary>
+    /// Moves options such as -n from before the command name, where talosctl also accepts them, to after the command's other options.
+    /// </summary>
     public static IReadOnlyList<string> MoveTargetsLast(IReadOnlyList<string> args)
     {
         var count = 0;
@@ -33,7 +35,7 @@ internal sealed class OptionHabits(ParseResult parsed, string folder)
         return [.. command, .. args.Take(count), .. args.Skip(count + command.Count)];
     }
 
-    /// <summary>Returns null when the line shows no such habit.</summary>
+    /// <summary>Returns a hint, or null if the command line has no such option.</summary>
     public string? Suggest() =>
         _command switch
         {
@@ -55,7 +57,7 @@ internal sealed class OptionHabits(ParseResult parsed, string folder)
         };
 
     private string? FindConfig() =>
-        // The error about a wrong version says more than a line that repeats it.
+        // If an option such as the version has an invalid value, its error is more useful than a hint that repeats the value.
         parsed.Errors.Any(error => error.SymbolResult is System.CommandLine.Parsing.OptionResult { Tokens.Count: > 0 })
             ? null
             : _words.Find(word => MachineConfigFiles.IsConfig(Peek(word) ?? "")) ?? FindUnreadConfig();

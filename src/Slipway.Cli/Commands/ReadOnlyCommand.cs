@@ -18,8 +18,8 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
     private readonly IdentityOption? _identity;
 
-    /// <param name="nodes">Limits the command as it limits 'up'; null if it always looks at all nodes.</param>
-    /// <param name="identity">Accepts validator keys like 'up'; null if the command has no such option.</param>
+    /// <param name="nodes">The --node option, which works as in 'up'; null if the command always covers all nodes.</param>
+    /// <param name="identity">The --identity option, which works as in 'up'; null if the command has no such option.</param>
     protected ReadOnlyCommand(string name, string description, string detailed, NodesOption? nodes = null, IdentityOption? identity = null)
         : base(name, description)
     {
@@ -46,7 +46,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         var seen = await GatherAsync(run, cancellationToken);
         if (await EndpointMove.RecordPreviousAsync(run, ClusterSession.Source(context, input)) is { } edited)
         {
-            // 'up' would edit the spec first, so its plan is that of the edited spec.
+            // 'up' would edit the spec first, so plan against the edited spec.
             run = run.For(edited.Desired);
             var afterEdit = await GatherAsync(run, cancellationToken);
             seen = afterEdit with

@@ -4,7 +4,7 @@ using Slipway.Core.Failures;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>Starts the rehearsal: a program of its own that lies beside this one and reads the same command line.</summary>
+/// <summary>Launches the rehearsal, a separate executable in the same directory that accepts the same command line.</summary>
 public sealed partial class RehearsalCommand : SlipwayCommand
 {
     public const string Summary = "Build a cluster on simulated machines. Needs no hardware or root access, and takes under a minute";
@@ -19,14 +19,14 @@ public sealed partial class RehearsalCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } = [];
 
     /// <summary>
-    /// Replaces this process, so that terminal, signals and exit code are the rehearsal's own. Returns only if that was not possible.
+    /// Replaces this process with the rehearsal, which then owns the terminal, signals and exit code. Returns only if exec fails.
     /// </summary>
-    /// <param name="args">The whole command line, with what stands before the command's name.</param>
+    /// <param name="args">The whole command line, including the arguments before the command's name.</param>
     public void TryStart(IReadOnlyList<string> args)
     {
         _ = Execute(s_program, [s_program, .. args, null]);
         _error = Marshal.GetLastPInvokeError();
-        // The .NET tool has no executables, which would fit only one system. The .NET that runs this program runs the rehearsal too.
+        // The .NET tool package is portable and has no native executables, so run the rehearsal's DLL with the current dotnet host.
         if (RuntimeFeature.IsDynamicCodeSupported && File.Exists($"{s_program}.dll"))
         {
             var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
@@ -34,7 +34,7 @@ public sealed partial class RehearsalCommand : SlipwayCommand
         }
     }
 
-    /// <exception cref="SlipwayException">Always: this runs only when the rehearsal is not installed.</exception>
+    /// <exception cref="SlipwayException">Always, because this runs only if the rehearsal could not be started.</exception>
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         throw new SlipwayException(FailureReason.NotFound, $"could not start the rehearsal: {s_program}")
         {

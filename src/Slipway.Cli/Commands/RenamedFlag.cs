@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>The former name of a flag. It works for good, is hidden from help, and prints a hint when used.</summary>
+/// <summary>A flag's previous name. It stays supported permanently, is hidden from help, and prints a hint when used.</summary>
 internal sealed class RenamedFlag : Option<bool>
 {
     private readonly Option<bool> _flag;

@@ -8,7 +8,9 @@ public abstract class SlipwayCommand(string name, string description) : Command(
     /// <summary>Examples for --help.</summary>
     public abstract IReadOnlyList<Example> Examples { get; }
 
-    /// <summary>True for a command that people decide by: it prints also warnings about choices that work.</summary>
+    /// <summary>
+    /// True if the command also prints advisory warnings about valid choices, because users base decisions on its output.
+    /// </summary>
     public virtual bool GivesAdvice => false;
 
     /// <summary>True for a command that shows a plan. Warnings about the spec are then printed after the plan.</summary>
@@ -17,7 +19,7 @@ public abstract class SlipwayCommand(string name, string description) : Command(
     /// <summary>Runs the command and returns one of <see cref="ExitCodes"/>. Failures are exceptions; CliApplication prints them.</summary>
     public abstract Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken);
 
-    /// <summary>Adds options in the order of --help.</summary>
+    /// <summary>Adds options in the order in which --help lists them.</summary>
     protected void AddOptions(params IEnumerable<Option> options)
     {
         foreach (var option in options)
@@ -30,7 +32,7 @@ public abstract class SlipwayCommand(string name, string description) : Command(
 /// <param name="Line">A command line that works when copied.</param>
 public sealed record Example(string Line, string Purpose);
 
-/// <summary>A group of subcommands; without one it prints its help.</summary>
+/// <summary>A group of subcommands. Prints its help if no subcommand is given.</summary>
 internal sealed class CommandGroup : Command
 {
     public CommandGroup(string name, string description, params SlipwayCommand[] commands)

@@ -10,8 +10,11 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary><c>--talosconfig</c> and <c>--context</c>. Each is used or refused: ignoring one would act on another cluster.</summary>
-/// <param name="purpose">Begins the help of <c>--talosconfig</c>.</param>
+/// <summary>
+/// The <c>--talosconfig</c> and <c>--context</c> options. A command either uses or rejects them, because ignoring them would target the
+/// wrong cluster.
+/// </summary>
+/// <param name="purpose">The first part of the help text for <c>--talosconfig</c>.</param>
 internal sealed class TalosconfigOptions(string purpose)
 {
     private readonly Option<string?> _file = new("--talosconfig")
@@ -34,9 +37,9 @@ internal sealed class TalosconfigOptions(string purpose)
 
     public bool AreGiven(CommandContext context) => FindGiven(context, All) is not null;
 
-    /// <summary>Opens the spec, or describes the cluster of a talosconfig if the command has none.</summary>
+    /// <summary>Opens the spec or, if there is none, a session that describes the talosconfig's running cluster.</summary>
     /// <param name="nodes">The names and addresses that the command selects.</param>
-    /// <param name="openSpec">Null for <see cref="ClusterSession.OpenAsync"/>.</param>
+    /// <param name="openSpec">Opens the spec; defaults to <see cref="ClusterSession.OpenAsync"/>.</param>
     public async Task<ClusterSession> OpenSessionAsync(
         CommandContext context,
         IReadOnlyList<string>? nodes,
@@ -68,7 +71,9 @@ internal sealed class TalosconfigOptions(string purpose)
         }
     }
 
-    /// <summary>As <see cref="OpenSessionAsync"/>, for a command that always covers all nodes. Its --node only finds the cluster.</summary>
+    /// <summary>
+    /// Like <see cref="OpenSessionAsync"/>, for a command that always covers all nodes. Here --node only gives the addresses to connect to.
+    /// </summary>
     public async Task<ClusterSession> OpenWholeAsync(
         CommandContext context,
         NodesOption nodes,
@@ -98,7 +103,7 @@ internal sealed class TalosconfigOptions(string purpose)
             select word,
         ];
 
-    /// <param name="nodes">As typed; empty for those of the context.</param>
+    /// <param name="nodes">The nodes as typed; empty for the context's nodes.</param>
     /// <exception cref="BadInputException">There is no talosconfig, or it cannot be used.</exception>
     public TalosconfigNodes Open(CommandContext context, IReadOnlyList<string> nodes)
     {
@@ -118,7 +123,10 @@ internal sealed class TalosconfigOptions(string purpose)
         throw TextFiles.Bad(named, "file not found", "a talosconfig", asked is null ? "TALOSCONFIG names this file" : null);
     }
 
-    /// <summary>Returns null when the command shall use a spec: neither option is given, and there is a spec or no talosconfig.</summary>
+    /// <summary>
+    /// Opens the talosconfig, or returns null if the command should use a spec: neither option is given, and there is a spec or no
+    /// talosconfig.
+    /// </summary>
     /// <inheritdoc cref="Open"/>
     public TalosconfigNodes? OpenInsteadOfSpec(CommandContext context, IReadOnlyList<string> nodes)
     {
@@ -132,7 +140,7 @@ internal sealed class TalosconfigOptions(string purpose)
         return AreGiven(context) || (!hasSpec && TalosconfigNodes.FindDefaultPath(context) is not null) ? Open(context, nodes) : null;
     }
 
-    /// <param name="others">Further options that have no use here.</param>
+    /// <param name="others">Additional options to reject.</param>
     public void ThrowIfGiven(CommandContext context, string reason, params IEnumerable<Option> others)
     {
         if (FindGiven(context, [.. All, .. others]) is { } given)

@@ -5,8 +5,8 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Completion;
 
 /// <summary>
-/// Prints the candidates for the last word of a line, unquoted and one a line: options only after a typed dash (or when there is nothing
-/// else), and no one-letter or DOS-style names.
+/// Prints the completions for the last word, unquoted and one per line. Options appear only after a typed dash or if nothing else matches.
+/// One-letter and DOS-style names are omitted.
 /// </summary>
 internal sealed class SuggestAction(Directive directive) : SynchronousCommandLineAction
 {
@@ -36,7 +36,7 @@ internal sealed class SuggestAction(Directive directive) : SynchronousCommandLin
     private TypedLine ReadLine(ParseResult request)
     {
         var line = request.Tokens is [.., { Type: not System.CommandLine.Parsing.TokenType.Directive } last] ? last.Value : "";
-        // Shells count characters, not the halves of UTF-16.
+        // Shells give the cursor position in code points, not in UTF-16 code units.
         return TypedLine.Parse(
             request.GetResult(directive)?.Values is [var text] && int.TryParse(text, out var cursor)
                 ? string.Concat(line.EnumerateRunes().Take(cursor))

@@ -3,8 +3,8 @@ using System.Text;
 namespace Slipway.Cli.Completion;
 
 /// <summary>
-/// A command line up to the cursor, as the library can complete it. The library knows no backslashes and no <c>--option=value</c>, and
-/// fails on an open quote, so it gets plain words with their spaces and quotes encoded.
+/// A command line up to the cursor, normalized for System.CommandLine's completion. The library supports neither backslashes nor
+/// <c>--option=value</c>, and fails on an open quote, so it gets plain words with spaces and quotes encoded.
 /// </summary>
 /// <param name="Option">The <c>--option=</c> in front of the last word, or empty.</param>
 internal sealed record TypedLine(string Text, string Option)

@@ -13,13 +13,17 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Cli.Composition;
 
-/// <summary>Checks that 'git add .' in a cluster's directory takes all that a clone needs, and no plain key or installer.</summary>
+/// <summary>
+/// Checks that 'git add .' in a cluster's directory stages everything that a clone needs, but no plaintext key or installer.
+/// </summary>
 internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<FolderFile> files)
 {
     private string Folder => PrivateFiles.FolderOf(specFile);
 
     /// <param name="specFile">The full path of the spec, which need not exist yet.</param>
-    /// <param name="spec">Null when it has errors: such a spec is committed too.</param>
+    /// <param name="spec">
+    /// The spec, or null if it has errors. The directory is checked anyway, because such a spec may also be committed.
+    /// </param>
     /// <param name="keys">The full paths of keys that the command line names.</param>
     public static async Task<ClusterFolder> ReadAsync(
         string specFile,
@@ -72,7 +76,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             return;
         }
 
-        // The cluster's folder may become a repository later. Other folders get a .gitignore only when git would add the key.
+        // The cluster's directory may become a repository later. Other directories get a .gitignore only if git would stage the key.
         var isExposed = state == GitState.Untracked || (isOurs && state != GitState.Ignored);
         if (isExposed && GitIgnore.TryAdd(file.Path))
         {
@@ -80,7 +84,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         }
     }
 
-    /// <summary>Finds the secrets that git has or would take, and the files that a clone would lack. Changes nothing.</summary>
+    /// <summary>Finds secrets that git tracks or would stage, and files that a clone would lack. Changes nothing.</summary>
     public async Task<List<Diagnostic>> CheckAsync(CancellationToken cancellationToken)
     {
         var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path).Append(specFile), cancellationToken);
@@ -100,7 +104,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
                         file,
                         await GitFiles.ReadStagedAsync(file.Path, cancellationToken)
                     ),
-                    // The reader of the cluster's files names what SOPS left plain.
+                    // Skip encrypted files that the cluster uses, because loading them already reports values that SOPS left in plaintext.
                     GitState.Untracked when file.HasSecret && (file.Use == FileUse.None || !file.IsEncrypted) => WarnOfAdding(
                         file,
                         (file.IsPartOfSpec ? "" : "list it in .gitignore, or ") + AdviseEncryption(file)
@@ -172,7 +176,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         };
     }
 
-    /// <summary>True for a file that exists to hold keys. For any other file, a secret is only a guess from its content.</summary>
+    /// <summary>True for a file whose purpose is to hold keys. In any other file, secrets are detected heuristically.</summary>
     private bool IsKnownKeyFile(FolderFile file) =>
         file.Use is FileUse.Secrets or FileUse.BaseConfig or FileUse.Key || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
 

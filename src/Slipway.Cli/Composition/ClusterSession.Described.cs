@@ -13,11 +13,11 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Composition;
 
-/// <content>A session without a spec, for commands that only read. Its desired state is the running cluster.</content>
+/// <content>A session without a spec, for read-only commands. Its desired state is derived from the running cluster.</content>
 public sealed partial record ClusterSession
 {
     /// <summary>Describes the cluster as 'import' does, and keeps the result in memory.</summary>
-    /// <param name="known">The session uses its connections, and closes them.</param>
+    /// <param name="known">The talosconfig's nodes. The session takes ownership of their connections.</param>
     internal static ClusterSession Describe(CommandContext context, TalosconfigNodes known, LiveCluster cluster)
     {
         var desired = DescribeState(cluster, context.Environment.Time.GetUtcNow());
@@ -66,7 +66,10 @@ public sealed partial record ClusterSession
         };
     }
 
-    /// <summary>The planners need a config for each node, so an unreachable node borrows one. No report shows it.</summary>
+    /// <summary>
+    /// Returns the node's config. The planners need one for every node, so an unreachable node gets another node's config, which no report
+    /// shows.
+    /// </summary>
     private static Sensitive FindConfig(LiveCluster cluster, NodeSpec node)
     {
         var own = cluster.Nodes.FirstOrDefault(live => live.Name == node.Name);

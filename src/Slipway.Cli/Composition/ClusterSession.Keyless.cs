@@ -19,7 +19,7 @@ namespace Slipway.Cli.Composition;
 /// <content>A session for a daemon that only observes, and has service accounts in place of the cluster's keys.</content>
 public sealed partial record ClusterSession
 {
-    /// <param name="accounts">The folder in which a pod has the files of its service accounts.</param>
+    /// <param name="accounts">The directory in which the pod's service account files are mounted.</param>
     internal static ClusterSession LoadWithoutKeys(SpecInput request, string accounts)
     {
         var read = SpecReader.Read(request.File, request.Text);
@@ -70,7 +70,7 @@ public sealed partial record ClusterSession
             Secrets = [talosKey, token, .. builder.Texts, .. SecretsBeside(spec, request)],
         };
 
-        // Through the spec's folder, so that a renewed certificate or token reloads the session.
+        // Resolve the path through SpecFolder, which tracks the file, so that a renewed certificate or token reloads the session.
         string ReadAccountFile(string account, string name)
         {
             var path = files.Resolve(Path.Combine(accounts, account, name));

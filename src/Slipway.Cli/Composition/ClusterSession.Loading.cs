@@ -31,7 +31,7 @@ public sealed partial record ClusterSession
     /// <summary>Validity of the operator's certificates, as in talosctl.</summary>
     internal static readonly TimeSpan OperatorIdentity = TimeSpan.FromHours(8760);
 
-    /// <exception cref="BadInputException">With all findings of all files.</exception>
+    /// <exception cref="BadInputException">The spec or its files have errors. The exception lists all findings.</exception>
     public static ClusterSession Load(SpecInput request)
     {
         var read = request.Read ?? SpecReader.Read(request.File, request.Text);
@@ -78,16 +78,16 @@ public sealed partial record ClusterSession
     }
 
     /// <summary>
-    /// Opens the cluster for an emergency switch. Errors in the spec and its files are printed as warnings, and the session then knows
-    /// only how to reach the cluster.
+    /// Opens the cluster for an emergency command. Errors in the spec and its files become warnings, and the session then has only what is
+    /// needed to connect.
     /// </summary>
-    /// <param name="unread">Gets the errors of nodes that the session lacks.</param>
-    /// <exception cref="BadInputException">Name, endpoint or secrets cannot be read.</exception>
+    /// <param name="unread">Receives the errors of the nodes that were left out of the session.</param>
+    /// <exception cref="BadInputException">The cluster's name, endpoint or secrets cannot be read.</exception>
     internal static ClusterSession OpenInEmergency(CommandContext context, SpecInput request, List<Diagnostic> unread, out bool isWhole) =>
         OpenDespiteErrors(context, request, "switch", () => SpecAccess.Read(request.File, request.Text, unread), out isWhole);
 
-    /// <summary>This method opens the cluster as <see cref="OpenInEmergency"/> does, and the session also knows the validators.</summary>
-    /// <param name="unread">Gets the errors of the parts that the session lacks.</param>
+    /// <summary>Opens the cluster like <see cref="OpenInEmergency"/>, but also loads the validators.</summary>
+    /// <param name="unread">Receives the errors of the parts that were left out of the session.</param>
     internal static async Task<ClusterSession> OpenForRescueAsync(
         CommandContext context,
         List<Diagnostic> unread,
@@ -158,8 +158,8 @@ public sealed partial record ClusterSession
         return session;
     }
 
-    /// <summary>For one question to the nodes: reads the spec and its files, but renders no config.</summary>
-    /// <returns>Null when a file is missing or wrong; <see cref="Open"/> then says what follows from that.</returns>
+    /// <summary>Opens only the node connections, for a quick query. Reads the spec and its files, but renders no machine config.</summary>
+    /// <returns>Null if a file is missing or invalid. The caller then uses <see cref="Open"/>, which reports the problem.</returns>
     internal static (ClusterSpec Spec, TalosFleet Fleet)? OpenFleet(CommandContext context, SpecInput request)
     {
         var read = request.Read ?? SpecReader.Read(request.File, request.Text);
@@ -178,12 +178,15 @@ public sealed partial record ClusterSession
 
         context.Output.Redactor.Register([.. secrets.Secrets, .. builder.Texts, .. SecretsBeside(spec, request)]);
         DiagnosticsView.Write(context, findings);
-        // A key like talosctl's: .NET's own TLS reads the system's whole trust store before its first handshake.
+        // Use talosctl's key type for a faster start. With Ed25519 this bypasses .NET's TLS, which reads the whole system trust store
+        // before its first handshake.
         var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], s_runIdentity, request.Time.GetUtcNow()).Pair;
         return (spec, CreateFleet(request, spec, secrets.Os.Certificate, identity));
     }
 
-    /// <summary>The path of an RPC URL may contain an API key.</summary>
+    /// <summary>
+    /// Returns the secrets outside the secrets file: the proxy login, and the RPC URL's path, which may contain an API key.
+    /// </summary>
     private static Sensitive[] SecretsBeside(ClusterSpec spec, SpecInput request) =>
         [new Sensitive(spec.Xdp.Stake?.Rpc?.PathAndQuery ?? ""), request.Proxy.Login];
 
@@ -197,7 +200,7 @@ public sealed partial record ClusterSession
             ),
         };
 
-    /// <param name="texts">Further texts that hold secrets.</param>
+    /// <param name="texts">Additional texts that contain secrets.</param>
     private static ClusterSession Connect(
         SpecInput request,
         DesiredState desired,
@@ -273,7 +276,7 @@ public sealed partial record ClusterSession
         return SecretsFactory.Create(spec.Talos, now, random, options);
     }
 
-    /// <summary>Resolves the path of a local chart. Allows the stand-in chart only for rehearsals, which use localhost.</summary>
+    /// <summary>Resolves the path of a local chart. Allows the stub chart only for rehearsals, which use localhost.</summary>
     private static ClusterSpec WithChart(ClusterSpec spec, SpecFolder files)
     {
         var chart = spec.Cilium.Chart;

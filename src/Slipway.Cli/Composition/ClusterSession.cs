@@ -51,11 +51,14 @@ public sealed partial record ClusterSession : IAsyncDisposable
     public ClusterSpec Spec => Desired.Spec;
 
     /// <summary>Opens the cluster that -f names: prints warnings, and removes its secrets from all later output.</summary>
-    /// <exception cref="BadInputException">With all findings of all files.</exception>
+    /// <exception cref="BadInputException">The spec or its files have errors. The exception lists all findings.</exception>
     public static async Task<ClusterSession> OpenAsync(CommandContext context, CancellationToken cancellationToken) =>
         Open(context, await SpecInput.ReadAsync(context, cancellationToken));
 
-    /// <summary>Opens it for a command that saves no secrets. Before day 0 that spares the seconds which a new RSA key takes.</summary>
+    /// <summary>
+    /// Opens the cluster for a command that saves no secrets. If there is no secrets file yet, this avoids spending seconds on generating
+    /// an RSA key.
+    /// </summary>
     internal static async Task<ClusterSession> OpenToReadAsync(CommandContext context, CancellationToken cancellationToken) =>
         Open(context, await SpecInput.ReadAsync(context, cancellationToken) with { NewSecrets = SecretsOptions.ThrowAway });
 
@@ -78,7 +81,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
         DiagnosticsView.Write(context, Warnings);
     }
 
-    /// <summary>For gathering facts: reports nothing, and throws on any change.</summary>
+    /// <summary>Returns a context for gathering facts. It reports no progress, and throws on any attempted change.</summary>
     public RunContext ReadOnlyContext() => Context(new ReadOnlyJournal(Folder.Path), new NoReporter());
 
     /// <param name="approved">The run makes only the changes in this plan; null for no limit.</param>
@@ -93,7 +96,10 @@ public sealed partial record ClusterSession : IAsyncDisposable
             Journal = journal,
         };
 
-    /// <summary>Runs operations on this cluster, with the command's terminal as approver and its output for notes and progress.</summary>
+    /// <summary>
+    /// Creates the runner for operations on this cluster. It asks for approval on the terminal, and writes notes and progress to the
+    /// command's output.
+    /// </summary>
     /// <param name="observer">Second reporter that gets the events of a run.</param>
     public OperationRunner Operations(CommandContext context, IReporter? observer = null) =>
         new(Desired, Ports(observer ?? new NoReporter()), Options, Folder, new TerminalApprover(context))
@@ -107,7 +113,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
             PlanJson = plan => Json.Document("Plan", plan).ToJsonString(Json.Pretty),
         };
 
-    /// <summary>The spec for an operation that changes it.</summary>
+    /// <summary>Returns the spec's source, for an operation that edits the spec.</summary>
     internal static SpecSource Source(CommandContext context, SpecInput input) =>
         new(input.File, context.Settings.File == TextFiles.StandardInput ? null : context.FullPath(input.File), input.Text, async spec =>
         {

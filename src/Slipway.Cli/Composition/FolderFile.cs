@@ -20,19 +20,22 @@ internal enum FileUse
     /// <summary>A key that the command line names.</summary>
     Key,
 
-    /// <summary>It only lies in the folder.</summary>
+    /// <summary>A file in the directory that the cluster does not use.</summary>
     None,
 }
 
-/// <summary>A file that matters when a cluster's folder is committed: the cluster uses it, or it has a key.</summary>
+/// <summary>A file that matters when a cluster's directory is committed, because the cluster uses it or it contains a key.</summary>
 internal sealed record FolderFile(string Path, string Text, FileUse Use)
 {
-    /// <summary>Bounds the search among files that git does not list, because a spec may lie in a home folder.</summary>
+    /// <summary>Limits the number of files scanned near the spec, because the spec may be in a large home directory.</summary>
     private const int MaxNearby = 2000;
 
     private const int MaxBytes = 1024 * 1024;
 
-    /// <summary>Passwords count only in the cluster's own files and in patches. Any other file must have a key.</summary>
+    /// <summary>
+    /// Whether the file contains a plaintext secret. Keys count in any file; passwords count only in the cluster's own files and in
+    /// patches.
+    /// </summary>
     public bool HasSecret { get; } =
         PlainSecrets.HasKey(Text)
         // Even a damaged keypair holds most of its key.
@@ -52,7 +55,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
 
     public string Folder => PrivateFiles.FolderOf(Path);
 
-    /// <summary>Reads the spec's files and the given keys, and searches all that git would take or that is near the spec.</summary>
+    /// <summary>Reads the spec's files and the given key files, and scans untracked files and files near the spec for secrets.</summary>
     public static async Task<List<FolderFile>> FindAsync(
         string specFile,
         ClusterSpec? spec,
@@ -72,7 +75,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
             .. ReadAll(keys, FileUse.Key),
         ];
 
-        // Deeply nested files that git already tracks belong to the rest of the repository, such as its test data.
+        // Skip deeply nested files that git already tracks. They belong to the rest of the repository, such as its test data.
         var untracked = await GitFiles.ListUntrackedAsync(folder, cancellationToken);
         var otherPaths = ListNearby(folder).Union(untracked).Except([specFile, .. used.Select(file => file.Path)]);
         var others = ReadAll(otherPaths.Order(StringComparer.Ordinal), FileUse.None)
@@ -103,9 +106,9 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     {
         try
         {
-            // Of a link git takes only the name of its target.
+            // Git stores only a symlink's target path, so check the target file instead.
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-            // A pipe has the length 0. It can be read only once, and even opening it disturbs its writer.
+            // Skip pipes, which have length 0. A pipe can be read only once, and even opening it affects its writer.
             var length = RegularFile.IsInherited(path) || !File.Exists(target) ? 0 : new FileInfo(target).Length;
             return length > 0 && (length <= MaxBytes || use != FileUse.None) ? new(target, RegularFile.ReadText(target), use) : null;
         }

@@ -8,21 +8,21 @@ namespace Slipway.Cli.Composition;
 
 internal enum GitState
 {
-    /// <summary>The file is in no repository, or git does not answer.</summary>
+    /// <summary>The file is not in a repository, or git failed.</summary>
     Unknown,
     Tracked,
 
-    /// <summary>The next 'git add' takes the file.</summary>
+    /// <summary>The next 'git add' would stage the file.</summary>
     Untracked,
     Ignored,
 }
 
-/// <summary>Asks git about files, by their full paths. Only git knows all the places that can have a file ignored.</summary>
+/// <summary>Queries git for the state of files, by their full paths. Only git itself knows all sources of ignore rules.</summary>
 internal static class GitFiles
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Lists the files below a folder that are new to git, and that it would take.</summary>
+    /// <summary>Lists the files under a directory that are untracked and not ignored.</summary>
     public static async Task<IEnumerable<string>> ListUntrackedAsync(string folder, CancellationToken cancellationToken) =>
         (await ListAsync(folder, ["."], cancellationToken))
             ?.Where(file => file.Contains('?'))
@@ -51,11 +51,11 @@ internal static class GitFiles
         return states;
     }
 
-    /// <summary>Reads the version of a file that the next commit would have; null when git does not answer.</summary>
+    /// <summary>Reads the staged version of a file. Returns null if git fails.</summary>
     public static Task<string?> ReadStagedAsync(string path, CancellationToken cancellationToken) =>
         RunAsync(Path.GetDirectoryName(path)!, ["cat-file", "blob", $":./{Path.GetFileName(path)}"], cancellationToken);
 
-    /// <returns>The tags of 'git ls-files -t' by relative path; null when git does not answer.</returns>
+    /// <returns>The tags of 'git ls-files -t' by relative path, or null if git fails.</returns>
     private static async Task<ILookup<string, char>?> ListAsync(
         string folder,
         IEnumerable<string> names,
@@ -81,8 +81,8 @@ internal static class GitFiles
         limit.CancelAfter(s_timeout);
         try
         {
-            // Nothing in the repository may run: .NET would look for git in the working folder, and fsmonitor can name a program.
-            // With the GIT_DIR of a hook, git would take this folder for the top of the repository.
+            // Never run code from the repository: env avoids .NET's search for git in the working directory, and fsmonitor could name a
+            // program. Unset GIT_DIR, because inside a hook it would make git treat this directory as the repository root.
             var result = await CliWrap
                 .Cli.Wrap("/usr/bin/env")
                 .WithArguments(["-u", "GIT_DIR", "git", "-c", "core.fsmonitor=", "--literal-pathspecs", .. arguments])

@@ -22,23 +22,23 @@ public sealed record SpecInput
     /// <summary>The parsed <see cref="Text"/>, if already available.</summary>
     public SpecResult? Read { get; init; }
 
-    /// <summary>Folder that relative paths in the spec start from.</summary>
+    /// <summary>The base directory for relative paths in the spec.</summary>
     public required string Folder { get; init; }
 
-    /// <summary>Folder with a state folder for each cluster.</summary>
+    /// <summary>The directory that contains each cluster's state directory.</summary>
     public required string StateFolder { get; init; }
 
     public RunOptions Options { get; init; } = new();
 
-    /// <summary>Time for one read of a node or of Kubernetes; null for the defaults.</summary>
+    /// <summary>The timeout for one read request to a node or to Kubernetes; null for the defaults.</summary>
     public TimeSpan? RequestTimeout { get; init; }
 
     public ProxySettings Proxy { get; init; } = ProxySettings.None;
 
-    /// <summary>Forward calls to nodes that cannot be reached directly; empty for the control planes.</summary>
+    /// <summary>The Talos endpoints that proxy calls to nodes that cannot be reached directly. Empty means the control planes.</summary>
     public IReadOnlyList<TalosEndpoint> Endpoints { get; init; } = [];
 
-    /// <summary>Virtual time in a rehearsal.</summary>
+    /// <summary>The clock, which is virtual in a rehearsal.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Changes the spec before it is used.</summary>
@@ -52,10 +52,12 @@ public sealed record SpecInput
 
     internal Sops Sops { get; init; } = new(Environment.GetEnvironmentVariable);
 
-    /// <summary>True leaves encrypted secrets unread, which only a check can afford.</summary>
+    /// <summary>True to skip decrypting the secrets file. Only valid for commands that merely validate.</summary>
     internal bool SkipsEncryptedSecrets { get; init; }
 
-    /// <summary>True makes keys that SOPS left plain an error. Only 'validate' may: a cluster runs with such secrets.</summary>
+    /// <summary>
+    /// True to treat keys that SOPS left in plaintext as an error. Only 'validate' sets this, because such secrets still work.
+    /// </summary>
     internal bool RejectsPlainKeys { get; init; }
 
     /// <summary>True when no config is sent and no secrets are saved.</summary>
@@ -64,7 +66,7 @@ public sealed record SpecInput
     /// <summary>Kinds of keys to generate when there is no secrets file.</summary>
     public SecretsOptions NewSecrets { get; init; } = SecretsOptions.Default;
 
-    /// <summary>The same input for a command that only checks. A missing secrets file is replaced by throw-away keys.</summary>
+    /// <summary>Returns a copy for a command that only validates. If the secrets file is missing, throwaway keys are used.</summary>
     public SpecInput ForCheck() => this with { IsCheck = true, NewSecrets = SecretsOptions.ThrowAway };
 
     internal string FullPath => Path.Combine(Folder, Path.GetFileName(File));
@@ -127,7 +129,7 @@ public sealed record SpecInput
             return $"run 'slipway import' to write one for the cluster of {path}; for machines in maintenance mode, {Draft}";
         }
 
-        // 'talosctl gen config' leaves it here, without addresses.
+        // 'talosctl gen config' writes a talosconfig to the working directory, without any addresses.
         return System.IO.File.Exists(context.FullPath("talosconfig"))
             ? "run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for "
                 + $"machines in maintenance mode, {Draft}"

@@ -22,12 +22,12 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
 
     public required IReadOnlyList<NodeSpec> Nodes { get; init; }
 
-    /// <summary>The endpoints, as nodes that answer for themselves.</summary>
+    /// <summary>The endpoints, as nodes that can be queried directly.</summary>
     public required IReadOnlyList<NodeSpec> Endpoints { get; init; }
 
     public required ITalosFleet Fleet { get; init; }
 
-    /// <summary>True if talosctl would not find <see cref="Endpoints"/> in the context.</summary>
+    /// <summary>True if <see cref="Endpoints"/> did not come from the context, so talosctl needs them on its command line.</summary>
     private bool HasOwnEndpoints { get; init; }
 
     public required ProxySettings Proxy { get; init; }
@@ -39,7 +39,7 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
             .Select(context.FullPath)
             .FirstOrDefault(File.Exists);
 
-    /// <param name="addresses">As typed; empty for the nodes of the context, or else its endpoints.</param>
+    /// <param name="addresses">The nodes as typed. If empty, the context's nodes are used, or else its endpoints.</param>
     /// <exception cref="BadInputException">The context does not exist, or lacks addresses or certificates.</exception>
     public static TalosconfigNodes Open(CommandContext context, string path, string? contextName, IReadOnlyList<string> addresses)
     {

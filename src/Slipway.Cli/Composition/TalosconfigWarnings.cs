@@ -9,8 +9,8 @@ using Slipway.Talos.Talosconfig;
 namespace Slipway.Cli.Composition;
 
 /// <summary>
-/// Warns of client certificates that expire and of outdated endpoints: in the talosconfig that a run wrote, and in the one that talosctl
-/// uses by default. The plan names the file that a run replaces. Slipway itself needs neither, because it has the CA's key.
+/// Warns about expiring client certificates and outdated endpoints, in the talosconfig that a run wrote and in talosctl's default file.
+/// Skips a file that the run will replace, because the plan reports it. Slipway itself needs neither file, because it has the CA's key.
 /// </summary>
 internal static class TalosconfigWarnings
 {
@@ -45,7 +45,10 @@ internal static class TalosconfigWarnings
             path == session.Folder.Talosconfig && OwnTalosconfig.Problem(path, session.Desired.Talosconfig, now) is not null;
     }
 
-    /// <summary>Warns of unknown addresses beside those of control planes. Alone, they may be a tunnel or a load balancer.</summary>
+    /// <summary>
+    /// Warns about unknown endpoints that are listed together with control planes. If no control plane is listed, they may be a tunnel or a
+    /// load balancer.
+    /// </summary>
     private static void WarnOfEndpoints(CommandContext context, ClusterSpec spec, string path, string name, IReadOnlyList<string> endpoints)
     {
         var wanted = spec.ControlPlanes.Select(node => node.Address).ToList();
@@ -62,7 +65,7 @@ internal static class TalosconfigWarnings
         }
     }
 
-    /// <summary>Ignores files that cannot be read; they are not Slipway's.</summary>
+    /// <summary>Reads the contexts that belong to this cluster. Ignores an unreadable file, because Slipway does not own it.</summary>
     private static IReadOnlyList<(ClientCertificate Certificate, IReadOnlyList<string> Endpoints)> ReadContexts(string path, string ca)
     {
         try

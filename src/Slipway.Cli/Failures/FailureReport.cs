@@ -12,7 +12,7 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Failures;
 
-/// <summary>The report of a failed command: lines for people, or a document for programs.</summary>
+/// <summary>The report of a failed command, printed as text or as a structured document.</summary>
 public sealed record FailureReport
 {
     /// <summary>ENOSPC: the disk is full; not a defect in Slipway.</summary>
@@ -33,7 +33,7 @@ public sealed record FailureReport
 
     public string? Expected { get; init; }
 
-    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    /// <summary>Replaces <see cref="Expected"/> in text output, but not in JSON.</summary>
     internal string? DisplayText { get; init; }
 
     public string? Found { get; init; }
@@ -101,7 +101,7 @@ public sealed record FailureReport
         error switch
         {
             BadInputException bad => For(FailureReason.BadInput, CountErrors(bad)) with { Findings = bad.Diagnostics },
-            // Only runs count changes; other commands change nothing or start over.
+            // Keep an interrupted run's message, which counts the changes made. Other commands change nothing or start over.
             SlipwayException { Reason: FailureReason.Interrupted } run => For(run.Reason, run.Message),
             OperationCanceledException or SlipwayException when cancellationToken.IsCancellationRequested => For(
                 FailureReason.Interrupted,
@@ -141,14 +141,14 @@ public sealed record FailureReport
             }
             catch (IOException)
             {
-                // This may be the very failure to report: the lines below go elsewhere.
+                // Writing to standard output may be the very failure being reported. The lines below go to standard error.
             }
         }
 
         output.Warnings.PrintBeforeError(Message, Hint, Findings);
         DiagnosticsView.Write(output, Findings);
 
-        // If the findings are the errors, the message only counts them.
+        // If the findings include errors, the message is only their count, so skip it.
         if (!Findings.Any(finding => finding.Severity == Severity.Error))
         {
             WriteMessage(output);
@@ -223,7 +223,9 @@ public sealed record FailureReport
         };
     }
 
-    /// <summary>Finds a file that lacks only its -f. A command with arguments of its own may read no spec at all.</summary>
+    /// <summary>
+    /// Finds a spec file that was passed without -f. Skips commands with positional arguments, which may not read a spec at all.
+    /// </summary>
     private static string? FindStraySpec(ParseResult parsed) =>
         parsed.CommandResult.Command is SlipwayCommand { Arguments.Count: 0 }
         && parsed.UnmatchedTokens is [[not '-', ..]] or ["-c" or "--config", _]
@@ -246,7 +248,7 @@ public sealed record FailureReport
 /// <summary>Writes the stack trace of an unexpected error to a file (mode 0600).</summary>
 internal static class CrashLog
 {
-    /// <summary>Path of the file; null when it could not be written anywhere.</summary>
+    /// <summary>Writes the log and returns its path, or null if no location was writable.</summary>
     public static string? Write(Exception error, CommandContext context)
     {
         var time = context.Environment.Time.GetUtcNow();

@@ -3,7 +3,10 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Cli.Filter;
 
-/// <summary>What one filter saw, and whether dropping would hurt honest senders. "Dropped" includes packets that only would be.</summary>
+/// <summary>
+/// Summarizes the traffic that one filter observed, and whether dropping would harm legitimate senders. "Dropped" includes packets that
+/// would have been dropped.
+/// </summary>
 internal sealed record ArmingReport
 {
     public required string Node { get; init; }
@@ -29,7 +32,7 @@ internal sealed record ArmingReport
 
     public IReadOnlyList<DropRow> Drops { get; init; } = [];
 
-    /// <summary>The part of <see cref="Drops"/> that mode guard drops. Null from agents before 0.6.0.</summary>
+    /// <summary>The subset of <see cref="Drops"/> that guard mode drops. Null for agents before 0.6.0.</summary>
     public IReadOnlyList<DropRow>? FloodDrops { get; init; }
 
     public long Samples { get; init; }
@@ -49,7 +52,7 @@ internal sealed record ArmingReport
         };
         if (filter.Status?.Observation is { } seen)
         {
-            // Broken IP headers are dropped before their port is known.
+            // Keep drops without a role: packets with invalid IP headers are dropped before their port is known.
             var cells = seen.Counters.Where(cell => cell.Role != PortRole.None || cell.Verdict != Verdict.Pass).ToList();
             report = report with
             {
@@ -89,7 +92,7 @@ internal sealed record ArmingReport
     private static ulong Sum(IEnumerable<CounterStatus> cells) => cells.Aggregate(0UL, (sum, cell) => unchecked(sum + cell.Packets));
 }
 
-/// <summary>From best to worst.</summary>
+/// <summary>Whether it is safe to start dropping, ordered from best to worst.</summary>
 internal enum ArmingDecision
 {
     Safe,
@@ -101,5 +104,5 @@ internal sealed record PortTraffic(PortRole Role, PeerGroup Group, ulong Packets
 
 internal sealed record DropRow(PortRole Role, PeerGroup Group, Reason Reason, ulong Packets);
 
-/// <param name="Decision">The best decision that this finding allows: safe for a mere note.</param>
+/// <param name="Decision">The best decision that this finding allows. Informational findings use Safe.</param>
 internal sealed record ArmingFinding(ArmingDecision Decision, string Message, string Fix);

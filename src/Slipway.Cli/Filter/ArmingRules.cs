@@ -4,10 +4,12 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Cli.Filter;
 
-/// <summary>Finds what speaks against letting a filter drop, and what has not been seen yet.</summary>
+/// <summary>Finds reasons why enabling drops would be unsafe, and gaps in the observation.</summary>
 internal static class ArmingRules
 {
-    /// <summary>Up to one packet in so many is noise: anybody can forge a validator's address, and some nodes are misconfigured.</summary>
+    /// <summary>
+    /// Up to one packet in this many is noise, because validator addresses can be spoofed and some nodes are misconfigured.
+    /// </summary>
     private const ulong Noise = 1000;
 
     private const string Status = "'slipway xdp status' shows the details";
@@ -93,7 +95,7 @@ internal static class ArmingRules
             yield break;
         }
 
-        // A stranger that is in the stake table by now was a node that had just joined.
+        // A sender that was unknown but is in the stake table now was a node that had just joined.
         var nodes = tables
             .Peers.Where(peer => peer.Class is PeerClass.Known or PeerClass.Staked)
             .Select(peer => peer.Network)
@@ -115,7 +117,7 @@ internal static class ArmingRules
         }
     }
 
-    /// <summary>Null for packets that the filter is there to drop.</summary>
+    /// <summary>Evaluates one kind of drop. Returns null for packets that the filter is meant to drop.</summary>
     private static ArmingFinding? CheckDrop(ArmingReport report, AgentTables? tables, DropRow drop)
     {
         var all = report.Traffic.First(row => row.Role == drop.Role && row.Group == drop.Group).Packets;
@@ -130,7 +132,7 @@ internal static class ArmingRules
         var raise = DescribeRaise(tables, drop.Role, drop.Group, drop.Reason);
         return drop.Group switch
         {
-            // A limit must never cost a validator a packet, however few.
+            // Even a single rate-limited packet from a staked validator is unsafe.
             PeerGroup.Staked or PeerGroup.Known when isLimit => new ArmingFinding(
                 isNoise && drop.Group == PeerGroup.Known ? ArmingDecision.Safe : ArmingDecision.Unsafe,
                 $"{packets}{example} exceeded a rate limit",
@@ -157,20 +159,25 @@ internal static class ArmingRules
 
     private static bool IsOverSourceLimit(Reason reason) => reason is Reason.SourceLimit or Reason.QuarantineSource;
 
-    /// <summary>On the other ports the validator itself limits a single stranger, and Solana never fragments.</summary>
+    /// <summary>
+    /// Whether one unknown sender may legitimately send at a high rate to this role. On gossip, TPU and RPC ports the validator itself
+    /// limits each unknown sender, and Solana never fragments packets.
+    /// </summary>
     private static bool MayCarryFeeds(PortRole role) =>
         role is not (PortRole.Gossip or PortRole.Tpu or PortRole.TpuQuic or PortRole.Rpc or PortRole.Fragment);
 
-    /// <summary>Names the rate in force: a key replaces the default, also with less.</summary>
+    /// <summary>
+    /// Suggests the limit to raise. Includes the current rate, because a configured value replaces the default even if it is lower.
+    /// </summary>
     private static string DescribeRaise(AgentTables? tables, PortRole role, PeerGroup group, Reason reason)
     {
         var limit = tables?.Limits.FirstOrDefault(limit => limit.Role == role && limit.Group == group);
         var key = (IsOverSourceLimit(reason), limit) switch
         {
-            // A 'source' in the spec would be a cap, and pass less than the pool does now.
+            // Suggest 'total', because a 'source' limit in the spec would be a hard limit and allow less than the pool does.
             (true, { IsSourceSoft: true }) => Describe("total", limit.TotalRate),
             (true, _) => Describe("source", limit?.SourceRate),
-            // The program counts both common limits of strangers under one reason.
+            // The program counts drops by both shared limits for unknown senders under one reason, so suggest both.
             (_, { NewcomerRate: { } newcomers }) => $"{Describe("newcomers", newcomers)} or {Describe(".total", limit.TotalRate)}",
             _ => Describe("total", limit?.TotalRate),
         };

@@ -10,19 +10,22 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Cli.Filter;
 
-/// <summary>Reads the agents' files from the nodes through the Talos API (call Read, needs os:admin).</summary>
+/// <summary>Reads the agents' files from the nodes with the Talos API's Read call, which requires os:admin.</summary>
 internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProvider time)
 {
     public const string TablesFile = PortLimits.File;
 
-    /// <summary>One report for each node, in order; also for nodes that do not answer.</summary>
+    /// <summary>Returns one report per node, in order, including unreachable nodes.</summary>
     public async Task<IReadOnlyList<NodeFilterReport>> ReadAsync(
         IReadOnlyList<NodeSpec> nodes,
         bool tables,
         CancellationToken cancellationToken
     ) => await InParallel.SelectAsync(nodes, (node, token) => ReadAsync(node, tables, token), cancellationToken);
 
-    /// <summary>As <see cref="ReadAsync(IReadOnlyList{NodeSpec}, bool, CancellationToken)"/>; a slow node gets a problem.</summary>
+    /// <summary>
+    /// Like <see cref="ReadAsync(IReadOnlyList{NodeSpec}, bool, CancellationToken)"/>, with a timeout. A node that is too slow is reported
+    /// with a problem.
+    /// </summary>
     public async Task<IReadOnlyList<NodeFilterReport>> ReadWithinAsync(IEnumerable<NodeSpec> nodes, TimeSpan patience)
     {
         using var timeout = new CancellationTokenSource(patience, time);
@@ -98,7 +101,9 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
         return $"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it";
     }
 
-    /// <summary>Only a full observation lists the extensions, so this is asked only of a node without a status file.</summary>
+    /// <summary>
+    /// Whether the node lacks the extension. This needs a full observation, so it is called only for nodes without a status file.
+    /// </summary>
     private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
         FilterProtection.Decide(await node.ObserveAsync(ObservationDepth.Full, cancellationToken)).State == FilterState.Missing;
 
@@ -168,7 +173,7 @@ internal sealed record NodeFilterReport
 
     public required string Address { get; init; }
 
-    /// <summary>What the filter does against a flood. If that is unknown, <see cref="Problems"/> says why.</summary>
+    /// <summary>How the filter protects the node against floods. If that is unknown, <see cref="Problems"/> says why.</summary>
     public FilterProtection Protection
     {
         get => field ?? FilterProtection.Unknown(cause: null);
@@ -178,16 +183,18 @@ internal sealed record NodeFilterReport
     /// <summary>Null when there is no readable status file.</summary>
     public AgentStatus? Status { get; init; }
 
-    /// <summary>Null when the node did not tell.</summary>
+    /// <summary>Whether the status file exists; null if the node could not be queried.</summary>
     internal bool? HasStatusFile { get; init; }
 
-    /// <summary>How to bring the current extension onto the node.</summary>
+    /// <summary>The step that installs the current extension on the node.</summary>
     internal NextStep Upgrade { get; init; } = NextStep.Run(AdvisedCommand.Up);
 
     /// <summary>Null when not requested.</summary>
     public AgentTables? Tables { get; init; }
 
-    /// <summary>Time since the agent wrote the status, at least: the reading of a node's clock may lag by 30 seconds.</summary>
+    /// <summary>
+    /// A lower bound on the time since the agent wrote the status, because the reading of the node's clock may lag by 30 seconds.
+    /// </summary>
     public TimeSpan Age { get; init; }
 
     /// <summary>All problems, including those that the agent reports.</summary>

@@ -4,7 +4,7 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Cli.Filter;
 
-/// <summary>Converts xdp.limits to the overrides that an agent reads from it.</summary>
+/// <summary>Converts the spec's xdp.limits to the limit overrides that the agent derives from them.</summary>
 internal static class SpecLimits
 {
     public static IReadOnlyList<LimitOverride> ToOverrides(LimitsSpec? limits) =>

@@ -9,7 +9,9 @@ internal readonly record struct Traffic(ulong Packets, ulong Dropped, ulong Woul
     public static Traffic Read(AgentStatus status) =>
         new(Sum(status, null), Sum(status, Verdict.Drop), Sum(status, Verdict.WouldDrop), Sum(status, Verdict.Quarantine));
 
-    /// <summary>Counters restart at zero when the filter is reloaded; then the difference is unknown.</summary>
+    /// <summary>
+    /// Returns the increase since an earlier reading. If a filter reload has reset the counters, returns the current values.
+    /// </summary>
     public Traffic Since(Traffic before) =>
         before.Packets > Packets
             ? this

@@ -4,11 +4,13 @@ using Slipway.Talos.Connections;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Reads nodes and endpoints as talosctl takes them: repeated, or in lists with commas.</summary>
+/// <summary>Parses nodes and endpoints as talosctl accepts them: repeated, or as comma-separated lists.</summary>
 internal static class AddressLists
 {
     /// <param name="source">The option or file that supplied the lists.</param>
-    /// <exception cref="BadInputException">An item is empty. That is mostly an unset variable, and must not mean all nodes.</exception>
+    /// <exception cref="BadInputException">
+    /// An item is empty. This usually comes from an unset shell variable, and must not select all nodes.
+    /// </exception>
     public static IReadOnlyList<string> Split(string source, IEnumerable<string> lists)
     {
         List<string> items = [.. lists.SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))];
@@ -23,7 +25,7 @@ internal static class AddressLists
                     TalosEndpoint.Parse(text)
                     ?? throw TextFiles.Bad(
                         source,
-                        // What stands before an @ may be a password.
+                        // Omit the text before an @, which may be a password.
                         $"'{text[Math.Max(text.LastIndexOf('@'), 0)..]}' is not an address",
                         "10.0.0.11, cp1.example.org:50000, [fd00::11]:50000 or https://cp1.example.org"
                     )

@@ -3,7 +3,10 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Values of options that end up in printed manifests and commands. Each method returns its text, or throws bad input.</summary>
+/// <summary>
+/// Validates option values that are inserted into printed manifests and commands. Each method returns the text, or throws a bad input
+/// error.
+/// </summary>
 internal static partial class CheckedText
 {
     public static string Namespace(string option, string text) =>
@@ -24,7 +27,7 @@ internal static partial class CheckedText
             ? text
             : throw TextFiles.Bad(option, $"'{PlainText.Escape(text).ReplaceLineEndings(@"\n")}' is not valid", expected);
 
-    // \z, because $ would let a line break at the end pass.
+    // Use \z, because $ also matches before a trailing line break.
     [GeneratedRegex(@"^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\z")]
     private static partial Regex Label();
 
@@ -34,7 +37,7 @@ internal static partial class CheckedText
     )]
     private static partial Regex Reference();
 
-    // A short number without a unit would be bytes, and nobody means that.
+    // Reject a small number without a unit. It would mean bytes, which is never intended.
     [GeneratedRegex(@"^[1-9]([0-9]{0,15}(Mi|Gi|Ti|M|G|T)|[0-9]{8,15})\z")]
     private static partial Regex Size();
 

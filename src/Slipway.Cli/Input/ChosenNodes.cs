@@ -4,7 +4,7 @@ using Slipway.Talos.Connections;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Selects nodes of a spec by names, addresses, and lists of them with commas.</summary>
+/// <summary>Selects nodes of a spec by name or address. Accepts comma-separated lists.</summary>
 internal static class ChosenNodes
 {
     /// <summary>Returns the nodes in the order of the spec, or all <paramref name="candidates"/> when none was named.</summary>
@@ -28,15 +28,18 @@ internal static class ChosenNodes
         return names.Length == 0 ? candidates : [.. spec.Nodes.Where(node => wanted.Contains(node.Name))];
     }
 
-    /// <exception cref="BadInputException">The names do not stand for exactly one node of the spec.</exception>
+    /// <exception cref="BadInputException">The names do not select exactly one node of the spec.</exception>
     public static NodeSpec SelectOne(ClusterSpec spec, string[] names, string option = "--node") =>
         Select(spec, [], [ToName(spec, names, option)], option)[0];
 
-    /// <summary>Replaces addresses by names, in the given order. Keeps unknown names: the spec may lack a node of the cluster.</summary>
+    /// <summary>
+    /// Converts addresses to node names, in the given order. Unknown names are kept, because the cluster may have nodes that the spec
+    /// lacks.
+    /// </summary>
     public static IReadOnlyList<string> ToNames(ClusterSpec spec, string[] names, string option) =>
         [.. AddressLists.Split(option, names).Select(text => FindNode(spec, text, option)?.Name ?? text).Distinct()];
 
-    /// <summary>As <see cref="ToNames"/>, for a command that takes one node.</summary>
+    /// <summary>Like <see cref="ToNames"/>, for a command that accepts exactly one node.</summary>
     public static string ToName(ClusterSpec spec, string[] names, string option) =>
         ToNames(spec, names, option) is [var name]
             ? name

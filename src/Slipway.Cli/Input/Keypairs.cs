@@ -7,13 +7,13 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>This class reads and makes Solana keypairs in the form that solana-keygen writes.</summary>
+/// <summary>Parses and generates Solana keypairs in solana-keygen's format.</summary>
 internal static class Keypairs
 {
-    /// <summary>Tells whether the text has the form of a keypair, even of a damaged one.</summary>
+    /// <summary>Whether the text has the format of a keypair, even if its keys do not match.</summary>
     public static bool HasForm(string text) => ReadPublicKey(text) is not null;
 
-    /// <returns>Null for a text of another form, and when the public key does not follow from the private one.</returns>
+    /// <returns>Null if the text is not a keypair, or its public key does not match its private key.</returns>
     public static Keypair? Parse(string text)
     {
         if (ReadPublicKey(text) is not { } claimed)

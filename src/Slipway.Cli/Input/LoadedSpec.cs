@@ -13,14 +13,14 @@ namespace Slipway.Cli.Input;
 /// <param name="File">The path as the user wrote it.</param>
 internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder Files)
 {
-    /// <summary>For a command that also works without a spec: true when -f names one, or the default file has content.</summary>
+    /// <summary>True if -f names a spec or the default file is not empty. Used by commands that also work without a spec.</summary>
     public static bool Exists(CommandContext context) =>
         context.Settings.File is not null || HasContent(context.FullPath(GlobalOptions.DefaultFile));
 
     /// <summary>False for a missing file, and for the empty one that a failed 'slipway init > cluster.yaml' leaves behind.</summary>
     public static bool HasContent(string path) => new FileInfo(path) is { Exists: true, Length: > 0 };
 
-    /// <exception cref="BadInputException">It cannot be read, or has errors.</exception>
+    /// <exception cref="BadInputException">The spec cannot be read, or has errors.</exception>
     public static async Task<LoadedSpec> LoadAsync(CommandContext context, CancellationToken cancellationToken) =>
         Load(context, await SpecInput.ReadAsync(context, cancellationToken));
 

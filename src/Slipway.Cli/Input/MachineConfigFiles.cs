@@ -6,12 +6,12 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Reads machine configs, bare or as 'talosctl get machineconfig' prints them.</summary>
+/// <summary>Reads machine configs, either plain or wrapped in the output of 'talosctl get machineconfig'.</summary>
 internal static class MachineConfigFiles
 {
     private const string ResourceType = "MachineConfigs.config.talos.dev";
 
-    /// <summary>The version of a config, and also the id of the resource with the active one.</summary>
+    /// <summary>The machine config version, which is also the ID of the resource that holds the active config.</summary>
     private const string V1Alpha1 = "v1alpha1";
 
     /// <exception cref="BadInputException">The file cannot be read, or has the configs of several nodes.</exception>
@@ -56,7 +56,7 @@ internal static class MachineConfigFiles
         $"did you mean 'slipway config validate {ShellText.Quote(file)} --talos-version {talos ?? $"{VersionOption.DefaultTalos}"}'?";
 
     private static List<YamlMappingNode> Load(string text) =>
-        // With -o json, talosctl prints one object after the other.
+        // With -o json, talosctl prints concatenated objects, so insert document separators.
         [.. YamlText.Load("", text.Replace("\n}\n{", "\n}\n---\n{", StringComparison.Ordinal), []).OfType<YamlMappingNode>()];
 
     private static bool IsResource(YamlMappingNode document) => Metadata(document, "type") == ResourceType;

@@ -24,7 +24,7 @@ internal static class MaintenanceSurvey
 
     private static readonly TimeSpan s_bootTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>One result for each address, in the same order; each named by its address.</summary>
+    /// <summary>Surveys the machines. Returns one result per address, in the same order and named by that address.</summary>
     public static async Task<IReadOnlyList<SurveyedMachine>> RunAsync(
         IReadOnlyList<string> addresses,
         CommandContext context,
@@ -53,7 +53,7 @@ internal static class MaintenanceSurvey
         return seen;
     }
 
-    /// <summary>Asks the silent ones again for a short while, because they may still be booting.</summary>
+    /// <summary>Retries unreachable machines for a short while, because they may still be booting.</summary>
     public static async Task<IReadOnlyList<SurveyedMachine>> AwaitSilentAsync(
         IReadOnlyList<SurveyedMachine> machines,
         CommandContext context,
@@ -86,7 +86,7 @@ internal static class MaintenanceSurvey
     }
 
     /// <summary>Warns about the parts of a machine's image that its drafted entry lacks.</summary>
-    /// <param name="spec">The spec that gets the entry; null for a new one.</param>
+    /// <param name="spec">The spec to which the entry is added; null for a new spec.</param>
     public static void WarnAboutLosses(CommandContext context, DraftNode node, ClusterSpec? spec = null)
     {
         var image = DraftImage.Read(node);
@@ -127,7 +127,7 @@ internal static class MaintenanceSurvey
     /// <summary>Reads what a draft needs to know about a machine, which may be blank or a running node.</summary>
     public static async Task<SurveyedMachine> ReadHardwareAsync(ITalosNode node, NodeObservation seen, CancellationToken cancellationToken)
     {
-        // Boot media and CD drives take no system and no data.
+        // Skip read-only disks such as boot media and CD drives, which cannot hold a system or data.
         seen = seen with { Disks = [.. seen.Disks.Where(disk => !disk.ReadOnly)] };
         var detail = await node.DetailAsync(cancellationToken);
         var queues = detail

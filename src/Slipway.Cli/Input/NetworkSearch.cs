@@ -8,7 +8,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Finds out where something listens on the port of the Talos API. Opens a connection and sends nothing.</summary>
+/// <summary>Finds the addresses that listen on the Talos API port. Only opens a TCP connection, and sends nothing.</summary>
 internal static class NetworkSearch
 {
     private const int TalosPort = 50000;
@@ -17,7 +17,7 @@ internal static class NetworkSearch
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The hosts of an IPv4 network, or addresses as <see cref="NodeRange"/> reads them.</summary>
+    /// <summary>Expands an IPv4 CIDR to its host addresses, or any other text as <see cref="NodeRange"/> does.</summary>
     public static IReadOnlyList<string> Expand(string text)
     {
         if (!text.Contains('/', StringComparison.Ordinal))
@@ -37,7 +37,7 @@ internal static class NetworkSearch
 
         var first = BitConverter.ToUInt32([.. network.BaseAddress.GetAddressBytes().Reverse()]);
         var count = 1 << (32 - network.PrefixLength);
-        // The first and the last address of a network are no host's.
+        // Skip the network and broadcast addresses.
         var skipped = count > 2 ? 1 : 0;
         return
         [
@@ -47,8 +47,8 @@ internal static class NetworkSearch
         ];
     }
 
-    /// <param name="requestTimeout">Connecting gets half of it, as in every call to a node.</param>
-    /// <returns>Those that accept a connection, in the given order.</returns>
+    /// <param name="requestTimeout">The request timeout. Half of it is the connect timeout, as in every call to a node.</param>
+    /// <returns>The addresses that accept a connection, in the given order.</returns>
     /// <exception cref="SlipwayException">The proxy does not work, so nothing is known about the addresses.</exception>
     public static async Task<IReadOnlyList<string>> FindAsync(
         IReadOnlyList<string> addresses,
@@ -76,7 +76,7 @@ internal static class NetworkSearch
             catch (Exception error)
                 when (error is SocketException or ProxyException || (error is OperationCanceledException && !token.IsCancellationRequested))
             {
-                // Nobody there.
+                // Nothing listens at this address.
             }
         });
         return [.. addresses.Where(open.ContainsKey)];

@@ -7,12 +7,12 @@ using Slipway.Core.Spec.Drafting;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Finds the networks from which this computer reaches machines, as far as its own routing table tells.</summary>
+/// <summary>Finds the source networks from which this computer reaches the machines, based on its local routing table.</summary>
 internal static class OperatorNetworks
 {
     private const int TalosPort = 50000;
 
-    /// <returns>Empty when a proxy or NAT hides the address that one of the machines sees.</returns>
+    /// <returns>Empty if a proxy or NAT changes the source address that any machine sees.</returns>
     public static async Task<IReadOnlyList<string>> FindAsync(
         IReadOnlyList<string> machines,
         ProxySettings proxy,
@@ -38,7 +38,9 @@ internal static class OperatorNetworks
         return [.. networks.Distinct()];
     }
 
-    /// <summary>Connecting a UDP socket sends nothing: the kernel only chooses its source address.</summary>
+    /// <summary>
+    /// Finds the source address for a machine by connecting a UDP socket. This sends no packet; the kernel only selects the address.
+    /// </summary>
     private static async Task<(IPAddress Source, IPAddress Target)?> RouteAsync(string machine, CancellationToken cancellationToken)
     {
         try

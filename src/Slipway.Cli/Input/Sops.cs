@@ -18,7 +18,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>The reader of every file that may be in SOPS. It runs sops with pipes, so plain text reaches no disk.</summary>
+/// <summary>Reads files that may be encrypted with SOPS. Runs sops through pipes, so plaintext is never written to disk.</summary>
 internal sealed partial class Sops(Func<string, string?> variable)
 {
     private const string Variable = "SLIPWAY_SOPS";
@@ -29,10 +29,12 @@ internal sealed partial class Sops(Func<string, string?> variable)
     /// <summary>Long enough to type a PIN or touch a hardware key.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>The results by ciphertext, failures too. Many nodes may name one patch, and each call may ask a key service.</summary>
+    /// <summary>
+    /// Caches results and failures by ciphertext. Many nodes may use the same patch, and each sops call may contact a key service.
+    /// </summary>
     private readonly ConcurrentDictionary<string, Lazy<string>> _decrypted = new(StringComparer.Ordinal);
 
-    /// <summary>Warns about new secrets whose name says that they are encrypted.</summary>
+    /// <summary>Warns if a new plaintext secrets file has a name that suggests encryption.</summary>
     public static void WarnIfNamedEncrypted(CliOutput output, string path)
     {
         if (Path.GetExtension(Path.GetFileNameWithoutExtension(path)) is ".sops" or ".enc")
@@ -41,7 +43,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         }
     }
 
-    /// <summary>Reads a file that the command line names, and prints the warning about it.</summary>
+    /// <summary>Reads a file named on the command line, decrypts it if needed, and prints any warning about it.</summary>
     public static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
         List<Diagnostic> findings = [];
@@ -50,7 +52,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         return text;
     }
 
-    /// <summary>Writes the command that prints what <see cref="Read"/> returns for an encrypted file.</summary>
+    /// <summary>Returns the shell command that prints what <see cref="Read"/> returns for an encrypted file.</summary>
     public static string WriteDecryptCommand(string file, string text) =>
         $"sops decrypt {(FindWrapped(SopsFile.ReadDocuments(text)) is not null ? "--extract '[\"data\"]' " : "")}" + ShellText.Quote(file);
 
@@ -62,20 +64,24 @@ internal sealed partial class Sops(Func<string, string?> variable)
             findings.Add(warning);
         }
 
-        // The output of 'sops decrypt' is wrapped too.
+        // Unwrap plaintext too, because the output of 'sops decrypt' can still have the 'data' wrapper.
         return SopsFile.IsEncrypted(text) ? _decrypted.GetOrAdd(text, _ => new(() => Decrypt(file, text))).Value : Unwrap(text);
     }
 
-    /// <summary>Encrypts a text for those who may read another file: by that file's rule in .sops.yaml, or for its keys of age.</summary>
+    /// <summary>
+    /// Encrypts a text for the same recipients as another file, using that file's rule in .sops.yaml or else its age recipients.
+    /// </summary>
     /// <param name="model">The full path of the other file.</param>
-    /// <exception cref="SlipwayException">sops is missing, fails or does not end.</exception>
+    /// <exception cref="SlipwayException">sops is missing, fails or times out.</exception>
     public string EncryptLike(string model, string modelText, string text)
     {
-        // As one value the text keeps every byte. Before sops 3.12 a rule may leave even that plain, so the result is checked.
+        // Encrypt as one binary value to preserve every byte. Before sops 3.12 a rule can leave even that value in plaintext, so the result
+        // is checked.
         string[] arguments = ["--encrypt", "--input-type", "binary", "--output-type", "yaml", "--filename-override", model];
         var result = Run(model, arguments, text, Path.GetDirectoryName(model));
         var recipients = AgeRecipient().Matches(modelText).Select(match => match.Groups[1].Value).Distinct().ToList();
-        // The keys of several groups must come together, and a flat list would let each of them read alone.
+        // Do not fall back if the file has key groups. They require several keys together, whereas a flat recipient list lets each key
+        // decrypt alone.
         if (!result.IsSuccess && recipients.Count > 0 && !modelText.Contains("key_groups:", StringComparison.Ordinal))
         {
             result = Run(model, ["--config", "/dev/null", .. arguments, "--age", string.Join(',', recipients)], text);
@@ -89,7 +95,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
             };
     }
 
-    /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a file that it did not parse.</summary>
+    /// <summary>Extracts the content from the 'data' key, under which sops stores a file that it encrypted without parsing.</summary>
     private static string Unwrap(string text) =>
         WrapperKey().IsMatch(text) && FindWrapped(YamlText.Load("", SopsFile.AsYaml(text), [])) is { } content
             ? Unwrap(ReadContent(content))
@@ -111,12 +117,12 @@ internal sealed partial class Sops(Func<string, string?> variable)
     private string Decrypt(string file, string text)
     {
         var format = SopsFile.IsJson(text) ? "json" : "yaml";
-        // JSON output would lose the bytes of a wrapped file that are not UTF-8.
+        // Request YAML for a wrapped file, because JSON output would lose bytes that are not valid UTF-8.
         var outputFormat = FindWrapped(SopsFile.ReadDocuments(text)) is YamlScalarNode ? "yaml" : format;
         var result = Run(file, ["--decrypt", "--input-type", format, "--output-type", outputFormat], text);
         if (result.IsSuccess)
         {
-            // As one value, sops encrypts a file a second time without a word.
+            // The result may still be encrypted, because in binary mode sops encrypts an encrypted file again without warning.
             var plain = Unwrap(SopsFile.AsYaml(result.StandardOutput));
             return plain.Length > 0
                 ? Read(file, plain, [])
@@ -126,7 +132,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         var details = $"'sops decrypt {ShellText.Quote(file)} > /dev/null' shows the details";
         throw new SlipwayException(FailureReason.BadInput, $"sops could not decrypt {file}")
         {
-            // Its own messages may quote the file, and the daemon's log has other readers.
+            // Do not include the messages of sops: they may quote the file, and other people can read the daemon's log.
             Found = result.ExitCode == NoKey ? "no matching key" : $"exit code {result.ExitCode}",
             Hint =
                 result.ExitCode == NoKey
@@ -135,7 +141,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         };
     }
 
-    /// <param name="folder">sops looks for .sops.yaml from here upwards.</param>
+    /// <param name="folder">The working directory, from which sops searches upwards for .sops.yaml.</param>
     private BufferedCommandResult Run(string file, string[] arguments, string input, string? folder = null)
     {
         const string Install = $"install sops, or set {Variable} to its path";

@@ -3,10 +3,12 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>This class lets the 'validator' commands take a validator's name for its nodes, and a node's for its validator.</summary>
+/// <summary>
+/// Lets the 'validator' commands accept a validator's name in place of its nodes, and a node's name in place of its validator.
+/// </summary>
 internal static class ValidatorNames
 {
-    /// <summary>Replaces each validator by its nodes. A name that is also a node's means only that node.</summary>
+    /// <summary>Expands each validator name to its nodes. A name that matches both a node and a validator means the node.</summary>
     /// <exception cref="BadInputException">The spec has validators, and a name is neither a validator's nor a node's.</exception>
     public static string[] ToNodes(ClusterSpec spec, string[] names, string option)
     {
@@ -29,8 +31,8 @@ internal static class ValidatorNames
         }
     }
 
-    /// <summary>Returns the name of the one node that is meant.</summary>
-    /// <exception cref="BadInputException">The names stand for no node or for several.</exception>
+    /// <summary>Returns the name of the single selected node.</summary>
+    /// <exception cref="BadInputException">The names select no node, or more than one.</exception>
     public static string ToNode(ClusterSpec spec, string[] names, string option)
     {
         var nodes = ToNodes(spec, names, option);
@@ -39,7 +41,7 @@ internal static class ValidatorNames
             : ChosenNodes.ToName(spec, nodes, option);
     }
 
-    /// <summary>Finds the validator that has this name, or else the one on the node with this name or address.</summary>
+    /// <summary>Finds the validator with this name, or else the validator on the node with this name or address.</summary>
     public static ValidatorSpec? Find(ClusterSpec spec, string name, string option) =>
         spec.Validators.FirstOrDefault(validator => validator.Name == name) ?? spec.ValidatorOn(ChosenNodes.ToName(spec, [name], option));
 }

@@ -18,7 +18,7 @@ internal sealed class BuildFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Also deletes the directories that killed builds have left behind.</summary>
+    /// <summary>Creates the directory, and deletes those that killed builds left behind.</summary>
     public static BuildFolder Create(string installer)
     {
         var folder = Directory.CreateDirectory($"{installer}.{Guid.NewGuid():N}.work");
@@ -47,7 +47,7 @@ internal sealed class BuildFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Its build is running, or is about to take the lock.
+            // The directory's build is still running, or is about to take the lock.
             return;
         }
 
@@ -62,7 +62,7 @@ internal sealed class BuildFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A container may still write there. That must not hide the result of the build.
+            // A container may still be writing there. A failed cleanup must not hide the build's result.
         }
     }
 }

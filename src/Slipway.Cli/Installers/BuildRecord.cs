@@ -14,7 +14,9 @@ internal sealed class BuildRecord(string installer, string inputs)
 {
     private readonly string _path = $"{installer}.inputs";
 
-    /// <summary>Identifies local files by their content, and images in a registry by their reference.</summary>
+    /// <summary>
+    /// Creates the record for a build. Local files are identified by their content, and registry images by their reference.
+    /// </summary>
     /// <param name="keys">Folder of the Secure Boot keys.</param>
     public static BuildRecord Create(string installer, Imager imager, InstallerRequest request, string keys)
     {
@@ -39,7 +41,9 @@ internal sealed class BuildRecord(string installer, string inputs)
 
     private string Format() => $"inputs: sha256:{inputs}\ninstaller: sha256:{HashFile(installer)}\n";
 
-    /// <summary>The index of an OCI layout covers all other files by their digests.</summary>
+    /// <summary>
+    /// Hashes an extension. For an OCI layout, hashing the index is enough, because it references all other files by digest.
+    /// </summary>
     private static string HashExtension(ExtensionSource extension) =>
         HashFile(Directory.Exists(extension.Place) ? Path.Combine(extension.Place, "index.json") : extension.Place);
 

@@ -7,26 +7,26 @@ using Slipway.Kubernetes;
 
 namespace Slipway.Cli.Installers;
 
-/// <summary>Cilium's own command line program, for its connectivity tests.</summary>
+/// <summary>Runs the Cilium CLI's connectivity tests.</summary>
 internal static partial class CiliumCli
 {
     private const string Command = "cilium connectivity test";
 
     private const string Install = "install the newest release of github.com/cilium/cilium-cli";
 
-    /// <summary>Talos forbids privileged pods elsewhere than in kube-system.</summary>
+    /// <summary>The label for the test namespaces. Talos forbids privileged pods outside kube-system by default.</summary>
     private const string Privileged = "pod-security.kubernetes.io/enforce=privileged";
 
     /// <summary>
-    /// These two tests judge the agents' whole lives, and fail for any earlier restart, warning or drop. A filter that begins with '!'
-    /// leaves out the tests whose names it matches, and all others still run.
+    /// Skips two tests that check the agents' entire history and fail on any earlier restart, warning or drop. A filter that starts with
+    /// '!' excludes the matching tests, and all others still run.
     /// </summary>
     private static readonly string[] s_withoutHistory = ["--test", "!check-log-errors", "--test", "!no-unexpected-packet-drops"];
 
-    /// <summary>The other tests apply policies and expect drops, which audit mode does not make.</summary>
+    /// <summary>Selects only the tests without policies. The others expect drops, which do not happen in audit mode.</summary>
     private static readonly string[] s_withoutPolicies = ["--test", "no-policies"];
 
-    /// <summary>Runs the tests of connections, which takes minutes.</summary>
+    /// <summary>Runs 'cilium connectivity test', which takes several minutes.</summary>
     /// <param name="line">Called for each line that the program prints.</param>
     public static async Task<Answer<SuiteResult>> TestConnectivityAsync(
         string kubeconfig,
@@ -70,7 +70,7 @@ internal static partial class CiliumCli
                 .WithStandardOutputPipe(output.Pipe)
                 .WithStandardErrorPipe(errors.Pipe)
                 .WithValidation(CommandResultValidation.None)
-                // An interrupt lets it cancel the running test. Its namespaces stay in any case.
+                // Cancel with SIGINT, so that the CLI can stop the running test. Its namespaces remain in any case.
                 .ExecuteAsync(CancellationToken.None, stop.Token);
             return Interpret(result.ExitCode, report, errors.Last is "" ? output.Last : errors.Last);
         }
@@ -92,14 +92,16 @@ internal static partial class CiliumCli
             (0, null) => new(Command, null, $"it exited without reporting a test that ran: {Install}"),
             (0, _) => new(Command, new(isSuccess, report)),
             (_, not null) when !isSuccess => new(Command, new(false, report)),
-            // An old release lacks our flags, and the agent's program of the same name lacks the command.
+            // An old release lacks these flags, and the agent's binary, also named cilium, lacks this command.
             _ when UsageError().IsMatch(last) => new(Command, null, $"{last}: {Install}"),
-            // It also ends without a report when its pods reach neither DNS nor Services.
+            // Treat a missing report as a failure, because the CLI also exits without one if its pods cannot reach DNS or Services.
             _ => new(Command, new(false, last is "" ? "it printed nothing" : last)),
         };
     }
 
-    /// <summary>Matches the count of tests, after which a failure prints more lines (cilium-cli: connectivity/check/context.go).</summary>
+    /// <summary>
+    /// Matches the summary line with the test counts. After a failure, more lines follow it (cilium-cli: connectivity/check/context.go).
+    /// </summary>
     [GeneratedRegex(@"All [1-9]\d* tests \(\d+ actions\) successful[^.]*|\d+/\d+ tests failed[^:]*")]
     private static partial Regex Report();
 

@@ -6,13 +6,13 @@ namespace Slipway.Cli.Installers;
 
 internal enum DeliveryKind
 {
-    /// <summary>A file in the output folder, which the spec then names.</summary>
+    /// <summary>A new file in the output directory, which is then added to the spec.</summary>
     NewArchive,
 
     /// <summary>The file that the operator named in the spec.</summary>
     NamedArchive,
 
-    /// <summary>Pushed to a repository; the spec then names it.</summary>
+    /// <summary>An image that is pushed to a repository and then added to the spec.</summary>
     Push,
 
     /// <summary>The operator named an image in the spec. It may be in use, so it is not overwritten.</summary>
@@ -25,7 +25,7 @@ internal sealed record Delivery(DeliveryKind Kind, string Place)
 {
     public const string PushExample = $"{InstallerTag.Command} --push registry.example/installer";
 
-    /// <param name="push">Value of --push: empty for the repository that the spec names, null without the option.</param>
+    /// <param name="push">The value of --push: null without the option, or empty for the repository in the spec.</param>
     public static Delivery Choose(NodeImage image, string? push)
     {
         var repository = image.IsOwn && ImageReference.TryParse(image.Reference, out var named) ? named.Name : null;

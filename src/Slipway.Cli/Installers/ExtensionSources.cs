@@ -13,12 +13,14 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Cli.Installers;
 
 /// <summary>An extension for the imager.</summary>
-/// <param name="Name">Without a vendor: from its manifest, or the last part of its repository.</param>
+/// <param name="Name">The name without its vendor, from the manifest or the last part of the repository name.</param>
 /// <param name="Place">An image reference, or the full path of a .tar file or an OCI layout folder.</param>
 /// <param name="Version">Null when it was not read.</param>
 internal sealed record ExtensionSource(string Name, string Place, bool IsLocal, ReleaseVersion? Version = null);
 
-/// <summary>Finds an image for each extension of an installer: on the command line, beside slipway, or in the image factory.</summary>
+/// <summary>
+/// Finds an image for each extension of an installer: on the command line, next to the slipway executable, or in the image factory.
+/// </summary>
 internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec, IReadOnlyList<ExtensionSource> given)
 {
     public const string FilterFile = $"{FilterExtension.Name}.tar";
@@ -31,7 +33,9 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
 
     /// <param name="arguments">Values of --extension.</param>
     /// <param name="home">Folder of the slipway program.</param>
-    /// <param name="isPrinted">The commands may run elsewhere, so the filter's file need not be here.</param>
+    /// <param name="isPrinted">
+    /// True if the commands are only printed. They may run on another machine, so the filter's file need not exist here.
+    /// </param>
     /// <exception cref="BadInputException">An extension is missing, invalid, given twice, or not the version in the spec.</exception>
     public static ExtensionSources Read(
         CommandContext context,
@@ -66,14 +70,17 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         return sources;
     }
 
-    /// <summary>The filter, all that the spec lists for the image, and what was given but is listed for no node.</summary>
-    /// <exception cref="SlipwayException">Some cannot be found.</exception>
+    /// <summary>
+    /// Collects an installer's extensions: the XDP filter, those that the spec lists for the image, and those from the command line that no
+    /// node lists.
+    /// </summary>
+    /// <exception cref="SlipwayException">An extension cannot be found.</exception>
     public async Task<IReadOnlyList<ExtensionSource>> CollectAsync(NodeImage image, CancellationToken cancellationToken)
     {
         var chosen = given.Where(source => source == Filter || image.Extensions.Contains(source.Name) || !IsListed(source)).ToList();
         foreach (var local in chosen.Where(source => source.IsLocal && Path.Exists(source.Place)))
         {
-            // The imager only checks the range of Talos versions.
+            // Validate the extension here, because the imager checks only its Talos version range.
             SpecFolder.ThrowIfErrors(ExtensionChecker.Check(local.Place, local.Place, image.Talos, CheckLimits.Default).Findings);
         }
 
@@ -99,7 +106,7 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         return [.. chosen, .. open.Select(listed => new ExtensionSource(ShortName(listed), official[listed], IsLocal: false))];
     }
 
-    /// <summary>Most renamed extensions gained or lost a last word: i915-ucode is now i915.</summary>
+    /// <summary>Guesses the new name of a renamed extension. Most renames add or remove a suffix, as in i915-ucode to i915.</summary>
     private static string? FindRenamed(string name, IEnumerable<string> known) =>
         known.FirstOrDefault(other =>
             name.StartsWith($"{other}-", StringComparison.Ordinal) || other.StartsWith($"{name}-", StringComparison.Ordinal)
@@ -156,7 +163,7 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
     {
         if (!LayoutWriter.IsTar(argument) && ImageReference.TryParse(argument, out var reference))
         {
-            // A bare name would be Docker Hub's latest image of that name, whoever owns it.
+            // Reject a bare name, which would resolve to Docker Hub's latest image of that name, from an unknown owner.
             var isBareName = reference is { Registry: null, Tag: null, Digest: null };
             if (!isBareName)
             {

@@ -10,19 +10,22 @@ using Slipway.Kubernetes;
 namespace Slipway.Cli.Installers;
 
 /// <summary>Runs Talos' imager: as a program, or as a container image.</summary>
-/// <param name="Program">Absolute path, unless it is only printed.</param>
+/// <param name="Program">The absolute path of the imager or container engine. May be a bare name if the commands are only printed.</param>
 internal sealed record Imager(string Program)
 {
     public const string Variable = "SLIPWAY_IMAGER";
 
     private const string Image = "ghcr.io/siderolabs/imager";
 
-    /// <summary>Where the imager looks by default (Talos: pkg/imager/profile/input.go).</summary>
+    /// <summary>The imager's default directory for Secure Boot keys (Talos: pkg/imager/profile/input.go).</summary>
     private const string KeysInContainer = "/secureboot";
 
     private static readonly string[] s_engines = ["docker", "podman"];
 
-    /// <summary>SELinux keeps a container from the user's folders. ':z' would relabel them for good, the Secure Boot keys too.</summary>
+    /// <summary>
+    /// Disables SELinux labeling, which would deny the container access to the user's directories. The ':z' mount option would relabel them
+    /// permanently, including the Secure Boot keys.
+    /// </summary>
     private static readonly string[] s_run = ["run", "--rm", "-i", "--security-opt", "label=disable"];
 
     private static readonly string[] s_engineDownMessages =
@@ -35,7 +38,9 @@ internal sealed record Imager(string Program)
     public bool IsEngine => s_engines.Contains(Path.GetFileName(Program));
 
     /// <param name="given">Value of --imager, a path or a name; null to use <see cref="Variable"/> or search the PATH.</param>
-    /// <param name="isPrinted">The commands may run elsewhere, so the program need not be here.</param>
+    /// <param name="isPrinted">
+    /// True if the commands are only printed. They may run on another machine, so the program need not exist here.
+    /// </param>
     /// <returns>Null when none was found.</returns>
     public static Imager? Find(CommandContext context, string? given, bool isPrinted)
     {
@@ -69,7 +74,7 @@ internal sealed record Imager(string Program)
     }
 
     /// <param name="draft">A folder for unpacked extensions.</param>
-    /// <param name="keys">Folder of the Secure Boot keys; only an imager that signs gets to see it.</param>
+    /// <param name="keys">The directory with the Secure Boot keys. It is passed to the imager only for Secure Boot images.</param>
     public ImagerRun Prepare(InstallerRequest request, string draft, string output, string keys)
     {
         var local = request.Extensions.Where(source => source.IsLocal).ToList();
@@ -97,9 +102,9 @@ internal sealed record Imager(string Program)
         );
     }
 
-    /// <param name="note">Is told whether and why the installer is built.</param>
+    /// <param name="note">Receives messages that say whether and why the installer is built.</param>
     /// <param name="line">Called for each line that the imager prints.</param>
-    /// <returns>Path of the installer. One that was there is replaced only by a whole one.</returns>
+    /// <returns>The path of the installer. An existing installer is replaced only after a complete build.</returns>
     public async Task<string> BuildAsync(
         InstallerRequest request,
         string target,
@@ -211,9 +216,9 @@ internal sealed record Imager(string Program)
 }
 
 /// <summary>One call of the imager.</summary>
-/// <param name="Output">Folder that gets the installer.</param>
+/// <param name="Output">The directory to which the installer is written.</param>
 /// <param name="Unpacked">Extensions that have to be unpacked first.</param>
-/// <param name="Profile">Its standard input.</param>
+/// <param name="Profile">The imager profile, passed on standard input.</param>
 internal sealed record ImagerRun(
     string Draft,
     string Output,

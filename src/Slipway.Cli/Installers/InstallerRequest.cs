@@ -13,7 +13,7 @@ internal sealed record InstallerRequest
     /// <summary>Files that 'talosctl gen secureboot' writes and the imager reads (Talos: pkg/machinery/constants).</summary>
     public static readonly string[] SecureBootFiles = ["uki-signing-key.pem", "uki-signing-cert.pem", "pcr-signing-key.pem"];
 
-    /// <summary>The image that the spec asks for now, for the first of the nodes.</summary>
+    /// <summary>The image that the spec currently specifies for the first of the nodes.</summary>
     public required NodeImage Image { get; init; }
 
     public required IReadOnlyList<string> Nodes { get; init; }
@@ -30,7 +30,7 @@ internal sealed record InstallerRequest
     /// <param name="target">The output folder.</param>
     public string FileIn(string target) => Delivery.Kind == DeliveryKind.NamedArchive ? Delivery.Place : Path.Combine(target, Tag.FileName);
 
-    /// <summary>The installer as the spec has to name it; null when the operator has named it.</summary>
+    /// <summary>Returns the installer name to write to the spec, or null if the operator has already named one.</summary>
     public InstallerName? NameInSpec(string specFolder, string file, string reference) =>
         Delivery.Kind switch
         {
@@ -60,7 +60,7 @@ internal sealed record InstallerRequest
             lines.AddRange(Image.KernelArguments.Select(argument => $"    - {YamlOutput.Quote(argument)}"));
         }
 
-        // The base installer, without a system; from 1.14 on the registry has no other.
+        // Use installer-base, which contains no system. From Talos 1.14 on, the registry has no other installer image.
         lines.AddRange("input:", "  baseInstaller:", $"    imageRef: ghcr.io/siderolabs/installer-base:{Image.Talos}");
         if (Image.SecureBoot)
         {

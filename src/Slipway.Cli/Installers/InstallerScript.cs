@@ -3,13 +3,15 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Installers;
 
-/// <summary>Writes the build of an installer as commands for a shell.</summary>
+/// <summary>Generates the shell commands that build an installer.</summary>
 internal static class InstallerScript
 {
     public static string CopyCommand(string file, string reference) =>
         $"skopeo copy {ShellText.Quote($"docker-archive:{file}")} docker://{reference}";
 
-    /// <summary>Stops at the first failure; in a subshell, so that pasting it does not close a terminal.</summary>
+    /// <summary>
+    /// Joins the scripts under 'set -e'. They run in a subshell, so that a failure does not close the terminal into which they are pasted.
+    /// </summary>
     public static string Join(IEnumerable<string> scripts) => $"(\nset -e\n{string.Join('\n', scripts)})\n";
 
     /// <summary>Returns the path of the archive that the imager writes (Talos: pkg/imager/profile, OutputPath).</summary>
@@ -46,7 +48,7 @@ internal static class InstallerScript
             lines.Add($"# then, in the nodes' profile: {name}");
         }
 
-        // A line break in a path must not end a comment.
+        // Replace line breaks in comments, or a path that contains one would end the comment early.
         return string.Concat(lines.Select(line => (line.StartsWith('#') ? line.ReplaceLineEndings(" ") : line) + "\n"));
 
         static string Command(IEnumerable<string> words) => string.Join(' ', words.Select(ShellText.Quote));

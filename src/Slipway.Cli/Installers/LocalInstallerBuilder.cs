@@ -13,7 +13,7 @@ namespace Slipway.Cli.Installers;
 /// <summary>Builds the installers of 'up' with Talos' imager, as 'extension installer' does without options.</summary>
 internal sealed class LocalInstallerBuilder(CommandContext context, string specFolder) : IInstallerBuilder
 {
-    /// <summary>The imager's last lines are shown if it fails.</summary>
+    /// <summary>The number of the imager's last output lines that are shown if it fails.</summary>
     private const int MaxLines = 20;
 
     private string Keys => Path.Combine(specFolder, InstallerRequest.DefaultKeysFolder);
@@ -90,7 +90,9 @@ internal sealed class LocalInstallerBuilder(CommandContext context, string specF
         }
     }
 
-    /// <summary>The installer's name promises one version of the filter, so files with other versions are skipped.</summary>
+    /// <summary>
+    /// Finds the filter's extension file. Skips files with other versions, because the installer's name includes the filter version.
+    /// </summary>
     private ExtensionSource FindFilter(NodeImage image)
     {
         string[] folders = [context.Environment.WorkingFolder, specFolder, AppContext.BaseDirectory];

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Cli.Monitoring;
 
-/// <summary>Alerts, scrape jobs and dashboards, as they lie beside this file.</summary>
+/// <summary>The Prometheus alerts and scrape jobs and the Grafana dashboards, embedded from the files next to this source file.</summary>
 internal static class MonitoringFiles
 {
     private const string Prefix = "monitoring/";
@@ -12,7 +12,7 @@ internal static class MonitoringFiles
     /// <summary>Text by relative path, such as <c>prometheus/rules.yaml</c>.</summary>
     public static IReadOnlyDictionary<string, string> All { get; } = Load();
 
-    /// <summary>The same as objects for the operators that look after Prometheus and Grafana in many clusters.</summary>
+    /// <summary>Returns the alerts as a PrometheusRule and the dashboards as a ConfigMap, for kube-prometheus-stack.</summary>
     public static string Manifests(string ns) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
@@ -37,8 +37,10 @@ internal static class MonitoringFiles
                 .Select(file => $"  slipway-{Path.GetFileName(file.Key)}: |\n{Indent(file.Value, 4)}")
         );
 
-    /// <summary>Writes all files; one that is there with another content stays unless <paramref name="replace"/>.</summary>
-    /// <exception cref="BadInputException">Names the files that differ; nothing was written.</exception>
+    /// <summary>
+    /// Writes all files. An existing file with different content is overwritten only if <paramref name="replace"/> is true.
+    /// </summary>
+    /// <exception cref="BadInputException">Existing files have different content. Nothing was written.</exception>
     public static IReadOnlyList<string> Write(string folder, bool replace)
     {
         var files = All.ToDictionary(file => Path.Combine(folder, file.Key), file => file.Value);

@@ -99,7 +99,8 @@ public sealed class CliOutput : IDisposable
             table(Result);
             if (SimulationWatch.IsSimulated)
             {
-                // Here too, because results are passed on without standard error. A comment, because some results are YAML.
+                // Mark standard output too, because results are often shared without standard error. Use a comment, because some results
+                // are YAML.
                 Result.Line($"[yellow]# {SimulationMark.Text}[/]");
             }
 
@@ -175,7 +176,7 @@ public sealed class CliOutput : IDisposable
     {
         var line = Settings.Progress == Reporting.ProgressMode.Json;
         return Settings.Format == OutputFormat.Yaml
-            ? // Every text is quoted, so that no reader takes a version or "no" for something else.
+            ? // Quote every string, so that no YAML parser reads a version as a number or "no" as a boolean.
             YamlOutput.Write(YamlOutput.FromJson(document, _ => ScalarStyle.Any, _ => ScalarStyle.DoubleQuoted))
             : document.ToJsonString(line ? Json.Line : Json.Pretty) + "\n";
     }
@@ -211,12 +212,14 @@ public sealed class CliOutput : IDisposable
     internal void Message(string text) => Message("", "default", text);
 
     /// <summary>
-    /// Prints a sentence on standard error. On a terminal it is broken between words; a file or pipe gets one line, which can be searched.
+    /// Prints a message on standard error. It is word-wrapped on a terminal, and kept on one searchable line in a file or pipe.
     /// </summary>
-    /// <param name="label">Begins the first line, in <paramref name="color"/>. Without one, the text has the colour.</param>
+    /// <param name="label">
+    /// The prefix of the first line, printed in <paramref name="color"/>. If it is empty, the text is colored instead.
+    /// </param>
     internal void Message(string label, string color, string text)
     {
-        // Before it is broken: the writer would not recognize a secret in two parts.
+        // Redact before wrapping, because the writer would not recognize a secret that is split across lines.
         text = ConsoleLines.Flatten(Commands.Complete(Redactor.Redact(text)));
         var style = Style.Parse(color);
         var indent = Math.Max(label.Length, 2);
@@ -241,7 +244,7 @@ public enum OutputFormat
     Yaml,
 }
 
-/// <summary>Tells Spectre the properties of a stream; it only detects those of Console.Out and Console.Error.</summary>
+/// <summary>Describes a stream's properties to Spectre, which detects only those of Console.Out and Console.Error.</summary>
 internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width, int height) : IAnsiConsoleOutput
 {
     public TextWriter Writer { get; } = writer;

@@ -7,21 +7,25 @@ using Spectre.Console;
 namespace Slipway.Cli.Output;
 
 /// <summary>
-/// Prints the commands in messages so that, pasted, they reach this cluster and no other: slipway gets the spec and the state folder of
-/// the command line, and kubectl, helm and talosctl get the cluster's credentials. Logs, manifests and other data stay as they are.
+/// Completes the commands in messages so that they target this cluster when pasted. slipway commands get the current spec and state
+/// directory, and kubectl, helm and talosctl get the cluster's credentials. Logs, manifests and other data are not changed.
 /// </summary>
-/// <remarks>Public types and stored records hold advice as text, so this is also the one place that finds commands in a sentence.</remarks>
+/// <remarks>
+/// Public types and stored records hold advice as plain text, so this class is also the only place that detects commands inside a sentence.
+/// </remarks>
 internal sealed partial class CommandPrinter
 {
     private const string Program = "slipway ";
 
-    /// <summary>The start of a command. Sentences begin with "sops" and "git" too, so those need a subcommand.</summary>
+    /// <summary>
+    /// Matches the start of a command. "sops" and "git" require a subcommand, because ordinary sentences also start with them.
+    /// </summary>
     private const string CommandStart = "slipway|kubectl|talosctl|sops (?:encrypt|decrypt|exec-file)|git (?:add|rm)";
 
     /// <summary>An argument that <see cref="ShellText.Quote"/> has quoted.</summary>
     private const string QuotedArgument = @"(?<= | ~/| \$)'[^']*'(?:\\''[^']*')*";
 
-    /// <summary>These work without a spec, or write a new one.</summary>
+    /// <summary>The commands that work without a spec, or write a new one.</summary>
     private static readonly string[] s_withoutSpec =
     [
         "init",
@@ -42,13 +46,13 @@ internal sealed partial class CommandPrinter
     /// <summary>Null until a command has opened a cluster that has a talosconfig.</summary>
     public string? Talosconfig { get; set; }
 
-    /// <summary>Null unless the command works on another spec than cluster.yaml.</summary>
+    /// <summary>The spec's path; null if it is the default cluster.yaml.</summary>
     public string? SpecFile { get; set; }
 
     /// <summary>Null unless the command reads the cluster from a talosconfig.</summary>
     public SpeclessCommands? WithoutSpec { get; set; }
 
-    /// <summary>Null unless the command line names one.</summary>
+    /// <summary>The state directory; null unless the command line specifies it.</summary>
     public string? StateFolder { get; init; }
 
     /// <summary>
@@ -69,14 +73,14 @@ internal sealed partial class CommandPrinter
     public static string Complete(IAnsiConsole console, string text) =>
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.Complete(text) : text;
 
-    /// <summary>Completes a command that stands alone.</summary>
+    /// <summary>Completes a standalone command.</summary>
     public static string Line(IAnsiConsole console, string command) =>
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.AddOptions(command) : command;
 
-    /// <summary>Keeps each command on one line: a part of one, pasted alone, would do something else.</summary>
+    /// <summary>Prevents wrapping inside commands, because a partly pasted command would do something different.</summary>
     public static string KeepWhole(string text) => Command().Replace(text, command => Narrow.Whole(command.Value));
 
-    /// <summary>Cuts a text into its commands and the words between them.</summary>
+    /// <summary>Splits a text into commands and the prose between them.</summary>
     public static IEnumerable<(string Text, bool IsCommand)> Split(string text) =>
         Command()
             .Split(text)
@@ -101,7 +105,7 @@ internal sealed partial class CommandPrinter
             : text;
     }
 
-    /// <summary>Changes the fields of a result that hold advice.</summary>
+    /// <summary>Completes the commands in those fields of a result that contain advice.</summary>
     public void CompleteAdvice(JsonNode? node, bool isAdvice = false)
     {
         switch (node)
@@ -125,7 +129,7 @@ internal sealed partial class CommandPrinter
         }
     }
 
-    /// <summary>Adds the spec and the state directory to a command line that stands alone.</summary>
+    /// <summary>Adds the spec and the state directory to a standalone command line.</summary>
     public string CompleteLine(string line) =>
         WithoutSpec?.IsRewritten(line) == true ? line : string.Join(" && ", line.Split(" && ").Select(AddOptions));
 
@@ -153,14 +157,14 @@ internal sealed partial class CommandPrinter
         string[] Add(string option, string? value) => value is null || own.Contains(option) ? [] : [option, ShellText.Quote(value)];
     }
 
-    /// <summary>A command stands in quotes, or after a colon at the end of a clause.</summary>
+    /// <summary>Matches a command in single quotes, or one that follows a colon and runs to the end of the clause.</summary>
     [GeneratedRegex(
         $"'(?<line>(?:{CommandStart}|helm) (?:{QuotedArgument}|[^'])*)'"
             + $@"|(?<=: )(?<line>(?:{CommandStart}) (?:{QuotedArgument}|(?!\. | \()[^;])*)"
     )]
     private static partial Regex Command();
 
-    /// <summary>The next word tells a command from a sentence about the program.</summary>
+    /// <summary>Matches kubectl or helm only before a subcommand or -n, to distinguish a command from prose about the program.</summary>
     [GeneratedRegex(
         @"\bkubectl(?=\s(-n|annotate|apply|cordon|cp|create|delete|describe|diff|drain|edit|exec|get|label|logs|patch|replace|rollout|scale"
             + @"|taint|uncordon)\b)|\bhelm(?=\s(-n|get|history|list|rollback|status|uninstall|upgrade)\b)"

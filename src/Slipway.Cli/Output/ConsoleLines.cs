@@ -3,17 +3,20 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output;
 
-/// <summary>Lines with text from machines and other programs, which could otherwise add lines that look like slipway's own.</summary>
+/// <summary>
+/// Prints lines that contain untrusted text from machines and other programs, which could otherwise inject lines that look like slipway's
+/// own.
+/// </summary>
 internal static class ConsoleLines
 {
-    /// <summary>Longer texts are cut, because an answer can have megabytes.</summary>
+    /// <summary>The length at which text is truncated, because a response can be megabytes long.</summary>
     private const int Longest = 4000;
 
     /// <summary>Prints exactly one line, whatever the inserted texts contain. Commands in them are completed.</summary>
     public static void Line(this IAnsiConsole console, FormattableString markup) =>
         Write(console, markup, text => CommandPrinter.Complete(console, text));
 
-    /// <summary>The same for a log or a record, in which a command is no advice.</summary>
+    /// <summary>Prints exactly one line of a log or record, without completing the commands in it.</summary>
     public static void DataLine(this IAnsiConsole console, FormattableString markup) => Write(console, markup, text => text);
 
     public static string Flatten(string text) =>

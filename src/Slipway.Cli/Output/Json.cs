@@ -24,7 +24,10 @@ internal static class Json
     /// <summary>One line per value, for streams.</summary>
     public static JsonSerializerOptions Line { get; } = Options(ResultJson.Default);
 
-    /// <summary>For a caller's own types. Those of slipway's commands are in <see cref="ResultJson"/>, which a test holds.</summary>
+    /// <summary>
+    /// Reflection-based options for a library caller's own types. A test ensures that the types of slipway's commands are in
+    /// <see cref="ResultJson"/>.
+    /// </summary>
     public static JsonSerializerOptions Reflected { get; } = Options(ReflectedJson.Resolver);
 
     /// <summary>The fields that every document begins with: apiVersion, kind, and <c>simulated</c> for a simulated cluster.</summary>

@@ -9,11 +9,11 @@ internal static class ManifestText
 {
     private const string Separator = "\n---\n";
 
-    /// <summary>Each object below a comment.</summary>
+    /// <summary>Formats the objects as YAML documents, each preceded by its comment.</summary>
     public static string Write(IEnumerable<(string Comment, JsonObject Content)> objects) =>
         string.Join("---\n", objects.Select(item => $"# {item.Comment}\n{CiliumValues.ToYaml(item.Content)}"));
 
-    /// <summary>Masks what Secrets hold; all else stays as it is.</summary>
+    /// <summary>Masks the data of Secrets, and leaves all other documents unchanged.</summary>
     public static string MaskSecrets(string manifests) =>
         string.Join(
             Separator,

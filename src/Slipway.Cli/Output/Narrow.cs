@@ -17,10 +17,10 @@ internal static class Narrow
         console.Profile.Out is ConsoleSink { IsTerminal: true } terminal ? terminal.Columns : Unlimited;
 
     /// <summary>
-    /// Ends a line with <paramref name="text"/>. On a terminal it is broken between words, and goes on beneath its own beginning; a file
-    /// or pipe gets one line, which can be searched.
+    /// Finishes the current line with <paramref name="text"/>. On a terminal the text is word-wrapped with a hanging indent; a file or pipe
+    /// gets one searchable line.
     /// </summary>
-    /// <param name="column">How many columns of the line are written already.</param>
+    /// <param name="column">The number of columns already written on this line.</param>
     public static void EndLine(this IAnsiConsole console, int column, string text, string style = "default")
     {
         var indent = "";
@@ -33,7 +33,7 @@ internal static class Narrow
     }
 
     /// <summary>Prints a paragraph. On a terminal it is wrapped; a file or pipe gets one line.</summary>
-    /// <param name="label">Begins the first line; the text goes on beneath its own beginning.</param>
+    /// <param name="label">The prefix of the first line. Continuation lines are indented by its width.</param>
     public static void Paragraph(this IAnsiConsole console, string label, string text, string style = "default")
     {
         console.Write(new Text(label));
@@ -43,7 +43,7 @@ internal static class Narrow
     /// <summary>Keeps the words of a text on one line.</summary>
     public static string Whole(string text) => text.Replace(' ', NoBreak);
 
-    /// <summary>Breaks between words. A word that is too long stays whole.</summary>
+    /// <summary>Word-wraps the text. A word that exceeds the width is not split.</summary>
     /// <param name="taken">Columns of each line that are used before the text.</param>
     public static IEnumerable<string> Wrap(string text, int taken, int width)
     {

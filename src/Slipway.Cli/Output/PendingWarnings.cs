@@ -6,8 +6,8 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Output;
 
 /// <summary>
-/// Holds warnings back until it is known whether they stop the command, so that nothing is printed as both a warning and an error. A
-/// finding in the spec is a warning to most commands, but an error to a plan that changes the part concerned.
+/// Defers warnings until it is known whether they fail the command, so that nothing is printed as both a warning and an error. A finding in
+/// the spec is a warning for most commands, but an error for a plan that changes the affected part.
 /// </summary>
 internal sealed class PendingWarnings(CliOutput output)
 {
@@ -17,7 +17,9 @@ internal sealed class PendingWarnings(CliOutput output)
     private List<PlanWarning> _held = [];
     private string? _remark;
 
-    /// <summary>False prints the findings in the spec at once, for commands that show no plan and may run for a long time.</summary>
+    /// <summary>
+    /// True to defer the spec's findings. False prints them immediately, for commands that show no plan and may run for a long time.
+    /// </summary>
     public bool DefersFindings { get; set; }
 
     /// <summary>Adds warnings about the spec and its files.</summary>
@@ -37,7 +39,7 @@ internal sealed class PendingWarnings(CliOutput output)
     }
 
     /// <summary>Holds back the warnings of a plan that <paramref name="refusal"/> repeats.</summary>
-    /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
+    /// <param name="refusal">The error that the command is expected to fail with; null if there is none.</param>
     /// <returns>The plan to print.</returns>
     public Plan HoldRepeated(Plan plan, SlipwayException? refusal)
     {
@@ -58,7 +60,7 @@ internal sealed class PendingWarnings(CliOutput output)
     }
 
     /// <summary>Prints the findings, except those that <paramref name="refusal"/> repeats. Those stay pending.</summary>
-    /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
+    /// <param name="refusal">The error that the command is expected to fail with; null if there is none.</param>
     public void PrintFindings(SlipwayException? refusal = null)
     {
         var error = GetPrintedText(refusal?.Message, refusal?.Hint);
@@ -118,19 +120,22 @@ internal sealed class PendingWarnings(CliOutput output)
         }
     }
 
-    /// <summary>Returns the text of an error as far as it is printed: a very long one is cut.</summary>
+    /// <summary>Returns an error's text as it is printed, which truncates very long text.</summary>
     private static string GetPrintedText(string? message, string? hint) =>
         ConsoleLines.Flatten(message ?? "") + "\n" + ConsoleLines.Flatten(hint ?? "");
 
     private static bool RepeatsWarning(string error, PlanWarning warning) =>
         RepeatsRefusal(error, warning.Text) || (Has(error, warning.Node) && Has(error, warning.Fix));
 
-    /// <summary>Every clause must be repeated, because an error has room for only some of the hints.</summary>
+    /// <summary>
+    /// Whether the error contains every clause of the warning. A partial match is not enough, because an error may include only some of the
+    /// hints.
+    /// </summary>
     private static bool RepeatsRefusal(string error, string warning) =>
         warning.StartsWith(PlanWarning.RefusalPrefix, StringComparison.Ordinal)
         && warning[PlanWarning.RefusalPrefix.Length..].Split("; ").All(clause => Has(error, clause));
 
-    /// <summary>An error may describe the fault in other words. It then names the same key and the same fix.</summary>
+    /// <summary>Whether the error contains the finding's message, or its key and fix if the error uses different wording.</summary>
     private static bool RepeatsFinding(string error, Diagnostic finding) =>
         Has(error, finding.Message) || (Has(error, finding.Path) && Has(error, finding.Hint));
 

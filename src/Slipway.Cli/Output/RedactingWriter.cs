@@ -6,7 +6,8 @@ namespace Slipway.Cli.Output;
 /// Buffers text until the end of the line or a flush, so that secrets written in pieces are found. Thread-safe.
 /// </summary>
 /// <param name="mayBeLost">
-/// True for what only a person reads: a run ends properly although its terminal is gone, or the disk with its log is full.
+/// True to ignore write errors on output that only people read, so that a run finishes even if its terminal closes or the log's disk is
+/// full.
 /// </param>
 internal sealed class RedactingWriter(TextWriter inner, Redactor redactor, bool mayBeLost = false) : TextWriter
 {
@@ -76,7 +77,7 @@ internal sealed class RedactingWriter(TextWriter inner, Redactor redactor, bool 
         }
         catch (IOException) when (mayBeLost)
         {
-            // Nobody can read it, and there is no other place to say so.
+            // The output is unavailable, and there is nowhere else to report that.
         }
     }
 }

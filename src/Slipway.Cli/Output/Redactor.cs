@@ -43,7 +43,9 @@ public sealed partial class Redactor
         }
     }
 
-    /// <summary>Forgets the secrets of earlier sessions: each one makes new client keys.</summary>
+    /// <summary>
+    /// Replaces all registered secrets. Each session creates new client keys, so those of earlier sessions would accumulate.
+    /// </summary>
     public void Replace(IEnumerable<Sensitive> secrets)
     {
         lock (_lock)
@@ -72,7 +74,9 @@ public sealed partial class Redactor
         return result.ToString();
     }
 
-    /// <summary>Enough to rule a secret out. A search for whole keys would take longer to prepare than most commands run.</summary>
+    /// <summary>
+    /// Returns a short substring for a quick pre-check. Building a search for whole keys would take longer than most commands run.
+    /// </summary>
     private static string Middle(string secret) => secret.Substring((secret.Length - Shortest) / 2, Shortest);
 
     private void AddForms(string secret)

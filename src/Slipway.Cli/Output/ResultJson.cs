@@ -30,7 +30,10 @@ using Slipway.Extension.Checking;
 
 namespace Slipway.Cli.Output;
 
-/// <summary>The payload of every JSON document. <see cref="Json"/> has the format. Types of the same name need a property name.</summary>
+/// <summary>
+/// Source-generated metadata for the payload of every JSON document; <see cref="Json"/> defines the format. Types that share a name need a
+/// TypeInfoPropertyName.
+/// </summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(AccessFile.WrittenFile))]
 [JsonSerializable(typeof(BootScriptCommand.Result), TypeInfoPropertyName = "BootScripts")]

@@ -29,13 +29,13 @@ internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyL
         "events",
     ];
 
-    /// <summary>A text may pass through the printer twice.</summary>
+    /// <summary>Whether the line has already been rewritten. A text may pass through the printer twice.</summary>
     public bool IsRewritten(string line) =>
         line.StartsWith("slipway import ", StringComparison.Ordinal)
         || (options.Count > 0 && line.Contains(string.Join(' ', options), StringComparison.Ordinal));
 
     /// <param name="words">The words of a command, up to a pipe or '--'.</param>
-    /// <returns>The same command with the talosconfig, or after the import that it needs.</returns>
+    /// <returns>The command with the talosconfig options added or, if it needs a spec, preceded by 'slipway import'.</returns>
     public IEnumerable<string> Rewrite(IReadOnlyList<string> words)
     {
         var command = $"{string.Join(' ', words.Skip(1))} ";
@@ -45,7 +45,7 @@ internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyL
             return ["slipway", "import", .. options, "&&", .. words, .. approval];
         }
 
-        // Some of these commands know a node only by its address.
+        // Replace node names with addresses, because some of these commands accept only addresses without a spec.
         var arguments = words.Skip(2).Select(word => nodes.FirstOrDefault(node => node.Name == word)?.Address ?? word);
         return [.. words.Take(2), .. arguments, .. options];
     }

@@ -5,13 +5,13 @@ using Spectre.Console.Rendering;
 
 namespace Slipway.Cli.Output;
 
-/// <param name="Text">Null is printed as a dash. A cell may have several lines.</param>
+/// <param name="Text">Returns a cell's text, which may have several lines. Null is printed as a dash.</param>
 internal sealed record Column<T>(string Title, Func<T, string?> Text, Func<T, Color>? Tint = null)
 {
-    /// <summary>Details are the first to move beneath their row.</summary>
+    /// <summary>True for a column that moves below its row first when the terminal is too narrow.</summary>
     public bool IsDetail { get; init; }
 
-    /// <summary>Aligns figures on the right in at least this width, so that successive tables line up.</summary>
+    /// <summary>If set, right-aligns the column to at least this width, so that successive tables line up.</summary>
     public int FigureWidth { get; init; }
 }
 
@@ -23,7 +23,7 @@ internal static class Tables
 {
     private const string Gap = "  ";
 
-    /// <summary>A column of sentences is unreadable in less.</summary>
+    /// <summary>The minimum width to which a column is wrapped. Narrower text is unreadable.</summary>
     private const int MinWrapped = 28;
 
     public static void Table<T>(this IAnsiConsole console, IEnumerable<T> rows, params Column<T>[] columns) =>
@@ -52,7 +52,10 @@ internal static class Tables
         console.Write(text);
     }
 
-    /// <summary>Spectre looks each character up in Unicode's tables, which takes most of the time of a long table.</summary>
+    /// <summary>
+    /// Measures the display width, with a fast path for ASCII. Spectre's Unicode lookup for each character dominates the time for a long
+    /// table.
+    /// </summary>
     private static int Size(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~') ? text.GetCellWidth() : text.Length;
 
     private static Laid Measure<T>(Column<T> column, List<T> items)
@@ -61,11 +64,11 @@ internal static class Tables
         var widest = cells.SelectMany(cell => cell.Lines).Append(column.Title).Max(Size);
         return new Laid(column.Title, cells, column.IsDetail, column.FigureWidth > 0) { Width = Math.Max(widest, column.FigureWidth) };
 
-        // Escaped here, because the escapes take room.
+        // Escape before measuring, because the escape sequences add width.
         static string[] Lines(string? text) => Array.ConvertAll(text?.ReplaceLineEndings("\n").Split('\n') ?? [], PlainText.Escape);
     }
 
-    /// <summary>The columns that stay in the row. The first always does, because it names the row.</summary>
+    /// <summary>Chooses the columns that fit in the row. The first column always stays, because it identifies the row.</summary>
     private static List<Laid> Fit(List<Laid> all, int width)
     {
         var kept = all.ToList();
@@ -164,7 +167,7 @@ internal static class Tables
                 };
     }
 
-    /// <summary>Lines that are laid out already. Spectre's own texts would split them into words and measure each again.</summary>
+    /// <summary>Colored text that is already laid out. Spectre's own text types would split it into words and measure each again.</summary>
     private sealed class TintedText : Renderable
     {
         private readonly List<Segment> _segments = [];

@@ -55,7 +55,7 @@ internal sealed class LiveReporter : IReporter, IAsyncDisposable
     {
         await _console
             .Live(Drawn())
-            // The live view stays as high as it ever was: its last state is printed anew.
+            // The live view never shrinks from its largest height, so clear it and print the final state separately.
             .AutoClear(true)
             .Overflow(VerticalOverflow.Crop)
             .StartAsync(async live =>

@@ -49,7 +49,7 @@ public enum ProgressMode
     Brief,
 }
 
-/// <summary>Prints a line when a phase that had work has ended, and each warning at once.</summary>
+/// <summary>Prints a line at the end of each phase that did work, and each warning immediately.</summary>
 internal sealed class BriefReporter(IAnsiConsole console) : IReporter
 {
     private const int TitleWidth = 44;
@@ -81,7 +81,7 @@ internal sealed class BriefReporter(IAnsiConsole console) : IReporter
 }
 
 /// <summary>
-/// Prints one line per event with its time, for logs, pipes and simple terminals. Leaves out the phases that only confirm what is.
+/// Prints one timestamped line per event, for logs, pipes and simple terminals. Omits phases that only confirm the existing state.
 /// </summary>
 internal sealed class PlainReporter(IAnsiConsole console) : IReporter
 {
@@ -89,7 +89,7 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
     private readonly Dictionary<string, string> _last = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _awaited = new(StringComparer.Ordinal);
 
-    /// <summary>The beginning of a phase that has had nothing to tell so far.</summary>
+    /// <summary>The buffered events of the current phase, held until it has something to report.</summary>
     private readonly List<RunEvent> _held = [];
 
     private bool _onlyWaits;
@@ -112,7 +112,7 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
             if (_held.Count == 0 || runEvent is not PhaseFinished { Outcome: PhaseOutcome.Unchanged })
             {
                 _held.ForEach(Print);
-                // "No change" would be odd after the minutes of an installation.
+                // Report a waiting phase as done, because "no change" would be misleading after minutes of installation.
                 Print(
                     _onlyWaits && runEvent is PhaseFinished { Outcome: PhaseOutcome.Unchanged } end
                         ? end with
@@ -140,7 +140,9 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
         console.WriteLine();
     }
 
-    /// <summary>A node goes through several states in one wait; only the first line names the wait.</summary>
+    /// <summary>
+    /// Removes the awaited condition from an event if it was already printed. A node passes through several states during one wait.
+    /// </summary>
     private RunEvent WithoutKnownWait(RunEvent runEvent)
     {
         if (runEvent is not NodeProgress node)
@@ -153,7 +155,7 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
         return isKnown ? node with { Awaited = null, Timeout = null } : node;
     }
 
-    /// <summary>Nodes and conditions are polled; skip lines that did not change.</summary>
+    /// <summary>Whether the line repeats the previous one for this node or condition, which happens because both are polled.</summary>
     private bool Repeats(RunEvent runEvent, string text)
     {
         var subject = runEvent switch
@@ -188,6 +190,6 @@ internal sealed class JsonReporter(TextWriter writer) : IReporter
         }
     }
 
-    /// <summary>Serialized as the base type; only then is the discriminator (the event's name) written.</summary>
+    /// <summary>Serializes the event as its base type, because only then is the discriminator (the event's name) written.</summary>
     public static string Line(RunEvent runEvent) => Json.Document("Event", runEvent).ToJsonString(Json.Line);
 }

@@ -16,7 +16,7 @@ internal sealed class RunProgress
 
     public List<PhaseLine> Phases { get; } = [];
 
-    /// <summary>In the order of their first event.</summary>
+    /// <summary>The nodes, in the order of their first event.</summary>
     public List<NodeLine> Nodes { get; } = [];
 
     /// <summary>Open conditions of the running phase.</summary>
@@ -27,7 +27,7 @@ internal sealed class RunProgress
 
     public List<Notice> Notices { get; } = [];
 
-    /// <summary>True for an event that only says that something is already as the run needs it.</summary>
+    /// <summary>True for an event that only confirms that something is already in the required state.</summary>
     public static bool IsConfirmation(RunEvent runEvent) =>
         runEvent is ConditionChanged { State: ConditionState.Met } or NodeProgress { HasArrived: true };
 
@@ -72,7 +72,7 @@ internal sealed class RunProgress
                 break;
             case Notice notice:
                 Notices.Add(notice);
-                // Other notices never push a warning out.
+                // Warnings and other notices have separate limits, so a notice never evicts a warning.
                 if (Notices.Count(other => other.PrintsAsWarning == notice.PrintsAsWarning) > KeptNotices)
                 {
                     Notices.RemoveAt(Notices.FindIndex(other => other.PrintsAsWarning == notice.PrintsAsWarning));
@@ -126,7 +126,7 @@ internal sealed class RunProgress
 
     internal sealed record PhaseLine(string Phase, string Title, DateTimeOffset Since)
     {
-        /// <summary>Null while it runs.</summary>
+        /// <summary>Null while the phase is running.</summary>
         public PhaseOutcome? Outcome { get; init; }
 
         public TimeSpan Elapsed { get; init; }
@@ -137,13 +137,16 @@ internal sealed class RunProgress
 
         public bool OnlyWaits { get; init; }
 
-        /// <summary>True once it has acted or waited.</summary>
+        /// <summary>True once the phase has performed an action or waited.</summary>
         public bool WasBusy { get; init; }
 
-        /// <summary>True when it had nothing to do and nothing to wait for. The last check of a run is always worth a line.</summary>
+        /// <summary>True if the phase had nothing to do or wait for. The final verification is never idle, so it is always shown.</summary>
         public bool WasIdle => Outcome == PhaseOutcome.Unchanged && !WasBusy && Phase != PhaseIds.Verify;
 
-        /// <summary>A tick beside the bare title would claim the work, also of a phase that had to wait but changed nothing.</summary>
+        /// <summary>
+        /// The text to display. An unchanged phase says "no change", because a check mark next to the bare title would suggest that work
+        /// was done.
+        /// </summary>
         public string Text =>
             Message is not null ? $"{Title}: {Message}"
             : Outcome == PhaseOutcome.Unchanged && !OnlyWaits ? $"{Title}: no change"

@@ -8,7 +8,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>This class brings the news of validators to the log, the metrics and the webhook, without secrets.</summary>
+/// <summary>Publishes validator events to the log, the metrics and the webhook, with secrets redacted.</summary>
 internal sealed partial class Announcer(
     Webhook? webhook,
     Counter failovers,
@@ -19,7 +19,7 @@ internal sealed partial class Announcer(
 {
     public void NoteWatch(ValidatorSpec validator)
     {
-        // Prometheus sees the first failover as an increase only if it has seen the zero.
+        // Publish the counter at zero, or Prometheus would not see the first failover as an increase.
         failovers.WithLabels(validator.Name).Publish();
         var mode = validator.Failover.ToString().ToLowerInvariant();
         Log(

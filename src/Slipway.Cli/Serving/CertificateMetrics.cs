@@ -3,7 +3,10 @@ using Slipway.Core.Observing;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>When certificates expire. The two metrics follow cert-manager's, so that one alert fits long and short lives.</summary>
+/// <summary>
+/// Prometheus metrics for certificate expiry and renewal times. They follow cert-manager's, so that one alert works for both long and short
+/// lifetimes.
+/// </summary>
 internal sealed class CertificateMetrics(IMetricFactory factory)
 {
     private readonly Gauge _expiry = factory.CreateGauge(
@@ -18,7 +21,9 @@ internal sealed class CertificateMetrics(IMetricFactory factory)
         ["certificate"]
     );
 
-    /// <param name="isComplete">False when parts of the cluster were not seen: their certificates expire all the same.</param>
+    /// <param name="isComplete">
+    /// False if parts of the cluster could not be observed. Their metrics are then kept, because those certificates still expire.
+    /// </param>
     public void Set(IReadOnlyList<CertificateLife> certificates, bool isComplete)
     {
         var known = _expiry.GetAllLabelValues().Select(labels => labels[0]);

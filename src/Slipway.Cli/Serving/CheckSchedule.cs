@@ -5,21 +5,23 @@ namespace Slipway.Cli.Serving;
 /// <summary>Decides when the next check starts: soon after a change, and after the interval at the latest. Thread-safe.</summary>
 internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
 {
-    /// <summary>The interval for things that no watch reports, such as a validator's slot or the end of a problem.</summary>
+    /// <summary>The polling interval for state that no watch reports, such as a validator's slot or the end of a problem.</summary>
     public static readonly TimeSpan Polling = TimeSpan.FromSeconds(50);
 
-    /// <summary>Each source of changes has a token bucket of this many checks, so one that flaps delays only its own news.</summary>
+    /// <summary>
+    /// The token bucket size, in checks, for each source of changes. A flapping source therefore delays only its own changes.
+    /// </summary>
     private const int Burst = 10;
 
     private static readonly TimeSpan s_refill = TimeSpan.FromSeconds(15);
 
-    /// <summary>Merges the changes of one command, and lets an editor finish its file.</summary>
+    /// <summary>The debounce delay, which merges the changes of one command and lets an editor finish writing its file.</summary>
     private static readonly TimeSpan s_settle = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan s_rest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_firstRetry = TimeSpan.FromSeconds(5);
 
-    /// <summary>Only a check renews the daemon's client certificates, which last a day.</summary>
+    /// <summary>The maximum interval. Only a check renews the daemon's client certificates, which are valid for a day.</summary>
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(12);
 
     private readonly Lock _gate = new();
@@ -27,7 +29,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
     private readonly Moment _start = new(time);
     private readonly HashSet<string> _changed = [];
 
-    /// <summary>When each bucket is full again; full ones are left out.</summary>
+    /// <summary>The time at which each source's token bucket will be full again. Full buckets have no entry.</summary>
     private readonly Dictionary<string, TimeSpan> _fullAt = [];
 
     private TaskCompletionSource _moved = new();
@@ -47,7 +49,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
         }
     }
 
-    /// <summary>Asks for a check now, or right after the one that is running.</summary>
+    /// <summary>Requests a check immediately, or right after the running one.</summary>
     public void Request()
     {
         lock (_gate)
@@ -56,7 +58,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
         }
     }
 
-    /// <summary>Returns when a check is to start. It covers all changes that were reported until then.</summary>
+    /// <summary>Waits until the next check is due. That check covers all changes reported so far.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         while (!TryStart(out var wait, out var moved))
@@ -66,8 +68,8 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
         }
     }
 
-    /// <summary>Notes the end of a check.</summary>
-    /// <param name="isHealthy">False repeats the check with backoff: a problem may end without any event.</param>
+    /// <summary>Records the end of a check.</summary>
+    /// <param name="isHealthy">False to repeat the check with backoff, because a problem may resolve without any event.</param>
     public void Finish(bool isHealthy)
     {
         lock (_gate)
@@ -83,7 +85,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
     }
 
     /// <param name="wait">Time until the next check is due.</param>
-    /// <param name="moved">Completes when it becomes due earlier.</param>
+    /// <param name="moved">Completes if the check is rescheduled to an earlier time.</param>
     internal bool TryStart(out TimeSpan wait, out Task moved)
     {
         lock (_gate)

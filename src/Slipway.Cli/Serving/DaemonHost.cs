@@ -17,7 +17,7 @@ using static Microsoft.Extensions.DependencyInjection.ActivatorUtilities;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>The checked options of <c>slipway serve</c>.</summary>
+/// <summary>The validated options of <c>slipway serve</c>.</summary>
 internal sealed record DaemonSettings
 {
     public required IPEndPoint Listen { get; init; }
@@ -62,17 +62,18 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
 
     private WebApplication Build()
     {
-        // The other builders read and watch appsettings.json in the working folder, which may be somebody else's.
+        // Use the empty builder. The others read and watch appsettings.json in the working directory, which may belong to another
+        // application.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(settings.Listen));
         builder.Services.AddRoutingCore().AddSystemd();
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));
         builder.Services.AddSingleton(context).AddSingleton(context.Output.Redactor).AddSingleton(_time).AddSingleton(leadership);
 
-        // After systemd's part, which would choose its own format.
+        // This must follow AddSystemd, which would otherwise select its own log format.
         AddLog(builder.Logging);
 
-        // Services stop in the opposite order: failovers and repairs before their leader.
+        // Services stop in reverse order, so failovers and repairs stop before the leader releases its Lease.
         AddChecks(builder.Services);
         AddService(builder.Services, provider => CreateInstance<DaemonLeader>(provider));
         AddRepairs(builder.Services);
@@ -141,7 +142,7 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
         host.MapMetrics(registry: _metrics.Registry);
     }
 
-    /// <summary>Adds a service that runs in the background, and that other services can ask for.</summary>
+    /// <summary>Registers a hosted service that other services can also resolve.</summary>
     private static void AddService<T>(IServiceCollection services, Func<IServiceProvider, T> create)
         where T : class, IHostedService => services.AddSingleton(create).AddHostedService(provider => provider.GetRequiredService<T>());
 

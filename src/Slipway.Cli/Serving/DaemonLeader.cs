@@ -9,8 +9,8 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Takes part in the election while this daemon watches votes, or may repair and sees its cluster.
-/// It gives the Lease back, so it stops after repairs and failovers.
+/// Takes part in the leader election while this daemon monitors votes, or is allowed to repair and can observe its cluster. It releases the
+/// Lease on shutdown, so it must stop after repairs and failovers.
 /// </summary>
 internal sealed partial class DaemonLeader(
     Leadership leadership,
@@ -26,7 +26,9 @@ internal sealed partial class DaemonLeader(
 
     private readonly Gauge _leads = CreateGauge(watcher.Metrics.Registry);
 
-    /// <summary>The term in which a check found nothing left but this daemon's own node; null when the last check did not.</summary>
+    /// <summary>
+    /// The leadership term in which the last check found that only this daemon's own node still needs work; otherwise null.
+    /// </summary>
     private volatile Handover? _handover;
 
     private bool _wasOnUnknownNode;
@@ -36,7 +38,7 @@ internal sealed partial class DaemonLeader(
     public static Gauge CreateGauge(CollectorRegistry registry) =>
         Metrics.WithCustomRegistry(registry).CreateGauge("slipway_leader", "1 if this daemon is the leader, which repairs and fails over.");
 
-    /// <summary>Passes a check on to the repairs, with the actions that this daemon must hold back.</summary>
+    /// <summary>Passes a check's result to the repair service, together with the actions that this daemon must hold back.</summary>
     public async Task ReviewAsync(RunContext check, ClusterStatus seen, CancellationToken cancellationToken)
     {
         var spec = check.Desired.Spec;
@@ -77,7 +79,8 @@ internal sealed partial class DaemonLeader(
             null => LeaderWish.StayOut,
             _ when failovers.IsActing => LeaderWish.Lead,
 
-            // Checks are slow or fail beside a dead machine, which is just when a failover needs its leader.
+            // Stay leader if a failover may be needed: checks are slow or fail while a node is down, which is exactly when failovers
+            // happen.
             _ when spec.Daemon.Policy == DaemonPolicy.Observe || watcher.Problem is not null => failovers.NeedsLeader(spec)
                 ? LeaderWish.Lead
                 : LeaderWish.StayOut,
@@ -85,7 +88,9 @@ internal sealed partial class DaemonLeader(
             _ => LeaderWish.Lead,
         };
 
-    /// <summary>Is not cancelled: a Lease that was taken unnoticed would not be given back.</summary>
+    /// <summary>
+    /// Runs one election step. It cannot be cancelled, because a Lease acquired during a cancelled call would never be released.
+    /// </summary>
     private async Task StepAsync(SessionLease? session, LeaderWish wish)
     {
         if (session is null)
@@ -113,7 +118,7 @@ internal sealed partial class DaemonLeader(
             LogLeader(now.Leads ? $"this daemon, {now.Me}" : now.Leader);
         }
 
-        // A term may have ended since the last step, and another begun.
+        // Compare the terms, because one may have ended and another begun since the last step.
         if (leadership.Term is { } next && (next != term || (_handover is not null && now.Standby != before.Standby)))
         {
             watcher.CheckSoon();

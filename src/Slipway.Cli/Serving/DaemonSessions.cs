@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>The one way by which the daemon loads its spec.</summary>
+/// <summary>Loads the spec for all parts of the daemon.</summary>
 /// <param name="serviceAccounts">The folder with the files of two service accounts; null to use the cluster's keys.</param>
 internal sealed class DaemonSessions(CommandContext context, string? serviceAccounts = null)
 {
@@ -16,14 +16,17 @@ internal sealed class DaemonSessions(CommandContext context, string? serviceAcco
     /// <summary>The operator's check for the daemon's rollouts; null if there is none.</summary>
     public IRolloutCheck? Check { get; init; }
 
-    /// <summary>Keeps only the place of a finding. Log and port have readers who may not see the files.</summary>
+    /// <summary>
+    /// Removes a finding's text and keeps only its location. The log and the HTTP endpoints may have readers who are not allowed to see the
+    /// files.
+    /// </summary>
     private static Diagnostic WithoutText(Diagnostic finding) =>
         Diagnostic.AtLine(finding.File, finding.Line, finding.Column, "something is wrong here", hint: Hint) with
         {
             Severity = finding.Severity,
         };
 
-    /// <param name="mayQuote">True when only the operator at a terminal reads the findings.</param>
+    /// <param name="mayQuote">True to keep the findings' text, if only the operator at a terminal will read them.</param>
     /// <exception cref="BadInputException">A file has errors.</exception>
     public ClusterSession Load(SpecInput input, bool mayQuote = false)
     {

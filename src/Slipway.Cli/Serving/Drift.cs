@@ -21,7 +21,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
     public const string Leftover = "leftover";
     public const string Edited = "edited";
 
-    /// <summary>Stays the same until the difference is solved, however its text changes.</summary>
+    /// <summary>An identifier that stays the same until the difference is resolved, even if its text changes.</summary>
     public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? TargetKey);
 
     /// <summary>When this process first saw the difference.</summary>
@@ -54,8 +54,8 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
         ];
     }
 
-    /// <summary>True when a check could not have seen this difference, so that its absence proves nothing.</summary>
-    /// <param name="isBlind">True if the check reached no Kubernetes API, or no node.</param>
+    /// <summary>True if the check could not have observed this difference, so its absence does not mean that it is resolved.</summary>
+    /// <param name="isBlind">True if the check could not reach the Kubernetes API, or reached no node.</param>
     public bool IsHiddenIn(ClusterStatus seen, bool isBlind)
     {
         if (Kind == Unknown)

@@ -8,7 +8,7 @@ namespace Slipway.Cli.Serving;
 /// <summary>Prometheus metrics of a cluster.</summary>
 internal sealed class DriftMetrics
 {
-    /// <summary>A run that writes nothing for longer was killed; the longest silence is a node that reboots.</summary>
+    /// <summary>The time without journal writes after which a run counts as killed. The longest normal pause is a node's reboot.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(30);
 
     private static readonly string[] s_kinds = [Drift.Pending, Drift.Problem, Drift.Unknown, Drift.Leftover, Drift.Edited];
@@ -32,7 +32,7 @@ internal sealed class DriftMetrics
         );
         _lastCheck = factory.CreateGauge("slipway_last_check_timestamp_seconds", "Time of the last successful check.");
         _checkSeconds = factory.CreateGauge("slipway_check_duration_seconds", "Duration of the last check.");
-        // Unpublished until there was a run: no run is no failed one.
+        // Leave these unpublished until there has been a run, because 0 would look like a failed run.
         var later = new GaugeConfiguration { SuppressInitialValue = true };
         _lastRun = factory.CreateGauge(
             "slipway_last_run_timestamp_seconds",
@@ -83,14 +83,14 @@ internal sealed class DriftMetrics
         }
     }
 
-    /// <param name="duration">Duration of a check that saw the cluster.</param>
+    /// <param name="duration">The duration of the successful check.</param>
     public void Succeed(DateTimeOffset now, TimeSpan duration)
     {
         _lastCheck.Set(now.ToUnixTimeSeconds());
         _checkSeconds.Set(duration.TotalSeconds);
     }
 
-    /// <param name="nodes">Others are unknown and not published.</param>
+    /// <param name="nodes">The nodes to publish. The metrics of all other nodes are removed.</param>
     public void SetNodes(IReadOnlyList<NodeStatus> nodes)
     {
         foreach (var gone in _nodeReady.GetAllLabelValues().Select(labels => labels[0]).Except(nodes.Select(node => node.Name)).ToList())
@@ -104,7 +104,10 @@ internal sealed class DriftMetrics
         }
     }
 
-    /// <summary>After a check without a result. A node that was not ready stays so, or a typo in the spec would end its alert.</summary>
+    /// <summary>
+    /// Removes the metrics of ready nodes after a failed check. Not-ready nodes keep theirs, or a typo in the spec would resolve their
+    /// alerts.
+    /// </summary>
     public void ForgetReadyNodes()
     {
         foreach (var labels in _nodeReady.GetAllLabelValues().Where(labels => _nodeReady.WithLabels(labels).Value > 0).ToList())
@@ -113,7 +116,7 @@ internal sealed class DriftMetrics
         }
     }
 
-    /// <param name="run">Null when there was none yet, or its journal cannot be read.</param>
+    /// <param name="run">The last run; null if there was none, or its journal cannot be read.</param>
     public void Set(RunRecord? run, DateTimeOffset now)
     {
         if (run?.Times is { } times)

@@ -13,21 +13,24 @@ using Slipway.Core.Verdicts;
 namespace Slipway.Cli.Serving;
 
 /// <summary>The result of a check.</summary>
-/// <param name="Status">With the newest reports of the validators, which are asked apart from checks.</param>
-/// <param name="Drifts">Without secrets. Includes earlier differences that this check could not see.</param>
+/// <param name="Status">The cluster's status, with the latest validator reports, which are polled separately from checks.</param>
+/// <param name="Drifts">The differences from the spec, redacted. Includes earlier differences that this check could not observe.</param>
 internal sealed record ClusterView(ClusterStatus Status, DateTimeOffset Time, IReadOnlyList<Drift> Drifts)
 {
-    /// <summary>Noted by the check, because a request of a browser is outside the command's <see cref="SimulationWatch"/>.</summary>
+    /// <summary>
+    /// Whether the cluster is simulated. Captured during the check, because HTTP requests run outside the command's
+    /// <see cref="SimulationWatch"/>.
+    /// </summary>
     public bool Simulated { get; } = SimulationWatch.IsSimulated;
 
-    /// <summary>The time from which the validators count the seconds to their leader slots.</summary>
+    /// <summary>When the validators were queried. Their seconds to the next leader slot are relative to this time.</summary>
     public DateTimeOffset ValidatorsTime { get; init; } = Time;
 
-    /// <summary>False once a later check has ended without a result.</summary>
+    /// <summary>False once a later check has failed.</summary>
     public bool IsCurrent { get; init; } = true;
 
-    /// <summary>The verdict of the page, with what only this process knows.</summary>
-    /// <param name="filters">Null where they were not asked.</param>
+    /// <summary>Computes the status page's verdict, including the repair state that only this process knows.</summary>
+    /// <param name="filters">The XDP filter reports; null if they were not queried.</param>
     public ClusterVerdict Judge(RepairState repairs, IReadOnlyList<NodeFilterReport>? filters = null) =>
         ClusterVerdict.Decide(
             Status.Facts with
@@ -84,12 +87,12 @@ internal sealed partial class DriftWatcher(
     /// <summary>Starts a check now, or right after the one that is running.</summary>
     public void CheckSoon() => schedule.Request();
 
-    /// <summary>Starts a check for a change of the validators' clients, which no watch of the cluster reports.</summary>
+    /// <summary>Schedules a check after a validator client's health has changed, which no cluster watch reports.</summary>
     public void ReportValidators() => schedule.ReportChange("validators");
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // No watch reports the end of a run.
+        // Poll the journal, because no watch reports the end of a run.
         await using var runs = time.CreateTimer(_ => ReadLastRun(), null, CheckSchedule.Polling, CheckSchedule.Polling);
         await Task.WhenAll(CheckWhenDueAsync(stoppingToken), _validators.RunAsync(stoppingToken));
     }
@@ -143,7 +146,8 @@ internal sealed partial class DriftWatcher(
             await schedule.WaitAsync(cancellationToken);
             await CheckAsync(cancellationToken);
             Metrics.Checks.Inc();
-            // An idle process allocates too little to start a collection, and would keep the memory of this check until the next.
+            // Collect explicitly. An idle process allocates too little to trigger a collection, and would hold this check's memory until
+            // the next check.
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             schedule.Finish(isHealthy: Problem is null && !_known.Exists(drift => drift.Kind is Drift.Problem or Drift.Unknown));
         }
@@ -156,14 +160,14 @@ internal sealed partial class DriftWatcher(
         return seen;
     }
 
-    /// <summary>A journal that cannot be read costs only the metrics of the last run.</summary>
+    /// <summary>Updates the metrics of the last run. If the journal cannot be read, only those metrics are affected.</summary>
     private void ReadLastRun()
     {
         try
         {
             Metrics.Set(cluster.ReadLastRun(), time.GetUtcNow());
         }
-#pragma warning disable CA1031 // An error on a timer's thread would end the process.
+#pragma warning disable CA1031 // An unhandled exception on a timer thread would end the process.
         catch (Exception error)
 #pragma warning restore CA1031
         {
@@ -179,7 +183,9 @@ internal sealed partial class DriftWatcher(
         LogCheckFailed(Problem);
     }
 
-    /// <summary>True behind a silent Kubernetes API, or when no node answers: no difference from the spec would have been seen.</summary>
+    /// <summary>
+    /// True if the Kubernetes API or all nodes were unreachable, so the check could not have detected differences from the spec.
+    /// </summary>
     private static bool IsBlind(ClusterStatus seen) =>
         seen.Gaps.Kubernetes is not null || seen.Nodes.All(node => seen.Pending.Unknown.Any(part => part.Node == node.Name));
 
@@ -213,8 +219,8 @@ internal sealed partial class DriftWatcher(
     }
 
     /// <summary>
-    /// Returns the key by which a difference is logged once. Error texts may vary between checks and would flood the log, whereas a new
-    /// text of a pending change or an edit means that other settings differ.
+    /// Returns the key that deduplicates log entries for a difference. It omits error text, which may vary between checks and flood the
+    /// log. It keeps the text of a pending change or an edit, where new text means that other settings differ.
     /// </summary>
     private static Drift WithoutReason(Drift drift) =>
         drift is { Kind: Drift.Pending or Drift.Edited } or { IsBlankNode: true } ? drift : drift with { Text = "" };

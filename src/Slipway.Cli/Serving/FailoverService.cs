@@ -4,7 +4,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>This service keeps a <see cref="VoteLoop"/> running for each validator that the last good spec wants watched.</summary>
+/// <summary>Keeps a <see cref="VoteLoop"/> running for each validator that needs monitoring according to the last valid spec.</summary>
 internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> createLoop, bool hasWebhook, TimeProvider time)
     : BackgroundService
 {
@@ -12,7 +12,7 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
 
     private readonly ConcurrentDictionary<string, (VoteLoop Loop, Task Running)> _loops = [];
 
-    /// <summary>A failover has begun to change the cluster, so the daemon must not give its Lease back.</summary>
+    /// <summary>True while a failover is changing the cluster, during which the daemon must not release its Lease.</summary>
     public bool IsActing => _loops.Values.Any(one => one.Loop.IsActing);
 
     public bool NeedsLeader(ClusterSpec spec) => cluster.HasKeys && ListWatched(spec).Any();
@@ -48,11 +48,17 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
         }
     }
 
-    /// <summary>The slots that a loop has counted say nothing about another account or another chain.</summary>
+    /// <summary>
+    /// Finds the same validator in a reloaded spec. A changed vote account or Solana cluster does not match, because the loop's slot counts
+    /// would not apply to it.
+    /// </summary>
     private ValidatorSpec? FindAgain(ClusterSpec spec, ValidatorSpec first) =>
         ListWatched(spec).FirstOrDefault(now => (now.Name, now.VoteAccount, now.Cluster) == (first.Name, first.VoteAccount, first.Cluster));
 
-    /// <summary>A daemon that repairs also puts back a term that is lost.</summary>
+    /// <summary>
+    /// Lists the validators to monitor. A daemon that repairs monitors all voting validators, because it also restores a missing holder
+    /// term.
+    /// </summary>
     private IEnumerable<ValidatorSpec> ListWatched(ClusterSpec spec) =>
         spec.Validators.Where(validator =>
             validator.VoteAccount is not null

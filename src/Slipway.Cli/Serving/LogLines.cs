@@ -12,7 +12,7 @@ internal sealed class LogLines(bool forJournal) : ConsoleFormatter(FormatName)
 {
     public const string FormatName = "slipway";
 
-    // The framework's JSON formatter is not public; only its container creates it.
+    // The framework's JSON formatter is not public, so it can only be obtained from a service container.
     private static readonly ConsoleFormatter s_json = new ServiceCollection()
         .AddLogging(logging => logging.AddJsonConsole(Configure))
         .BuildServiceProvider()
@@ -40,7 +40,7 @@ internal sealed class LogLines(bool forJournal) : ConsoleFormatter(FormatName)
     {
         json.TimestampFormat = "O";
         json.UseUtcTimestamp = true;
-        // The default escapes the apostrophes around commands, as for a web page.
+        // The default encoder escapes the apostrophes around commands for HTML safety.
         json.JsonWriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     }
 }

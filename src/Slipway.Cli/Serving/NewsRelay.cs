@@ -4,16 +4,17 @@ using Slipway.Core.Timing;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// This class lets one of several daemons send the news of a validator, which all of them see. Where a daemon cannot know that another
-/// has sent a message, it sends it too.
+/// Ensures that only one of several daemons sends the notifications for a validator, although all observe the same events. A daemon that
+/// cannot tell whether another has sent a notification sends it too.
 /// </summary>
-/// <param name="takeover">A standby leads at most this long after its leader has died.</param>
+/// <param name="takeover">The maximum time that a standby needs to take over from a dead leader.</param>
 internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, TimeProvider time)
 {
     private (ValidatorNews News, Moment Since)? _held;
 
     /// <summary>
-    /// True if this daemon reported a fault while it was cut off. The leader may not have seen that fault, and would not report its end.
+    /// True if this daemon reported a fault while it could not read the Lease. The leader may not have seen that fault, so this daemon must
+    /// also report the recovery.
     /// </summary>
     private bool _owesEnd;
 
@@ -41,7 +42,7 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
         send(news);
     }
 
-    /// <summary>This call sends the last news if it was left to a leader that may have been dead already.</summary>
+    /// <summary>Sends the last suppressed notification if the leader that should have sent it may already have been dead.</summary>
     public void CatchUp(DaemonRole role)
     {
         if (role != DaemonRole.Standby && _held is { } held && held.Since.IsWithin(takeover))
@@ -57,6 +58,6 @@ internal enum DaemonRole
 
     Standby,
 
-    /// <summary>The daemon cannot read the Lease, so it does not know whether anybody leads.</summary>
+    /// <summary>The daemon cannot read the Lease, so it does not know whether there is a leader.</summary>
     CutOff,
 }

@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Runs a program of the operator's, with a node's name and address as its arguments.</summary>
+/// <summary>Runs an operator-supplied program, with a node's name and address as its arguments.</summary>
 /// <param name="program">A full path, so that no directory is searched.</param>
 /// <param name="role">The program's name in messages, such as "the fence command".</param>
 internal sealed class NodeProgram(string program, string role, TimeSpan timeout, TimeProvider time)

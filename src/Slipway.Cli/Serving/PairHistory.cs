@@ -7,15 +7,15 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>The status page shows this of a voting validator, beside the reports of its nodes.</summary>
-/// <param name="Switches">The list is null when it could not be read.</param>
+/// <summary>The switch history and failover readiness of a voting validator, for the status page.</summary>
+/// <param name="Switches">The past switches; null if they could not be read.</param>
 internal sealed record PairHistory(ValidatorSpec Validator, IReadOnlyList<SwitchEntry>? Switches)
 {
-    /// <summary>This says why the daemon would not fail over now.</summary>
+    /// <summary>Why the daemon cannot currently fail over, or null.</summary>
     public string? Obstacle { get; init; }
 
-    /// <param name="kubernetes">A daemon without keys passes null.</param>
-    /// <param name="cancellationToken">It ends the wait, and leaves the switches unknown.</param>
+    /// <param name="kubernetes">The cluster connection; null for a daemon without the cluster's keys.</param>
+    /// <param name="cancellationToken">Cancellation does not throw; it returns a result with unknown switches.</param>
     public static async Task<PairHistory> ReadAsync(ValidatorSpec validator, ICluster? kubernetes, CancellationToken cancellationToken)
     {
         if (kubernetes is null)

@@ -5,14 +5,14 @@ using Slipway.Core.Files;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Finds out whether a program can start, without running it. It follows Linux's fs/binfmt_script.c and fs/binfmt_elf.c.</summary>
+/// <summary>Checks whether a program can start, without running it. Follows Linux's fs/binfmt_script.c and fs/binfmt_elf.c.</summary>
 /// <param name="searchPath">The PATH that the program will get.</param>
 internal sealed partial class ProgramCheck(string? searchPath)
 {
     /// <summary>The kernel reads this many bytes to choose a format (BINPRM_BUF_SIZE).</summary>
     private const int HeadLength = 256;
 
-    /// <summary>The longest chain of scripts that are each other's interpreter.</summary>
+    /// <summary>The maximum depth of scripts whose interpreter is itself a script.</summary>
     private const int MaxScripts = 5;
 
     private const string FirstLineHint = "begin the script with a line such as #!/bin/sh";
@@ -27,7 +27,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
         return File.Exists(path) && Access(path, Execute) == 0;
     }
 
-    /// <returns>Null when nothing is known to keep this executable file from starting.</returns>
+    /// <returns>The problem that would prevent the program from starting, or null if none is found.</returns>
     public Advice? FindProblem(string path, int depth = 0)
     {
         try
@@ -113,7 +113,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
         {
             null => new("names no interpreter after env", FirstLineHint),
 
-            // Only env knows the outcome of its options, its quoting and a new PATH.
+            // The effect of env's options, quoting or a new PATH cannot be predicted here, so report no problem.
             var word when word.StartsWith('-') || word.AsSpan().ContainsAny("=$'\"\\") => null,
             var path when path.Contains('/', StringComparison.Ordinal) => CheckInterpreter(path, depth),
             var name when FindInPath(name) is { } path => CheckInterpreter(path, depth),
@@ -135,7 +135,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
         var machine = file.ReadUInt16();
         if ((own, machine) is not ((Architecture.X64, 62) or (Architecture.Arm64, 183))) // EM_X86_64, EM_AARCH64
         {
-            // A container cannot see whether its kernel has an emulator, or runs 32-bit programs.
+            // The program might still run, but a container cannot detect whether its kernel has an emulator or 32-bit support.
             return new($"is built for another architecture than {own}", "use another build; if this one does run, call it from a script");
         }
 
@@ -177,7 +177,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
         return file;
     }
 
-    /// <summary>The kernel knows what a file's mode does not tell: the user's groups, and a mount that forbids programs.</summary>
+    /// <summary>Calls access(2), which also considers what the file mode does not show: the user's groups and noexec mounts.</summary>
     [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Access(string path, int mode);
 }

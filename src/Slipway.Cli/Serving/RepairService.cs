@@ -12,7 +12,7 @@ using Slipway.Core.Running;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Runs the repairs that checks find due, beside further checks, and logs what is done and what is held back.</summary>
+/// <summary>Runs due repairs concurrently with further checks, and logs which are done and which are held back.</summary>
 /// <param name="checkSoon">Starts a check.</param>
 internal sealed partial class RepairService(
     CommandContext context,
@@ -106,7 +106,10 @@ internal sealed partial class RepairService(
         }
     }
 
-    /// <summary>On a session of its own: those of checks end when the spec changes, and a node that reboots has to come back.</summary>
+    /// <summary>
+    /// Runs the repairs in a separate session. The checks' session closes when the spec changes, but a repair must finish bringing a
+    /// rebooting node back.
+    /// </summary>
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
         await using var session = new DaemonSessions(context).Load(await SpecInput.ReadAsync(context, cancellationToken));
@@ -127,7 +130,7 @@ internal sealed partial class RepairService(
             LogPolicy(state.Policy.ToString().ToLowerInvariant());
         }
 
-        // The reason of a node that does not answer may differ at each check.
+        // Compare only the text before the colon, because the error for an unreachable node may differ on each check.
         if (state.Blocked is { } blocked && (state.Pause != _logged.Pause || blocked.Split(':')[0] != _logged.Blocked?.Split(':')[0]))
         {
             LogBlocked(Redact(blocked));

@@ -5,13 +5,16 @@ using Slipway.Core.Running;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>A share in an open session. The session is closed with its last lease, so a reload of the spec cuts nobody off.</summary>
+/// <summary>
+/// A counted reference to an open session. The session closes when its last lease is disposed, so reloading the spec does not interrupt its
+/// users.
+/// </summary>
 internal sealed class SessionLease : IAsyncDisposable
 {
     private readonly Shared _shared;
     private int _isDisposed;
 
-    /// <summary>The first lease, which takes over the session.</summary>
+    /// <summary>Creates the first lease, which takes ownership of the session.</summary>
     public SessionLease(ClusterSession session)
         : this(new Shared(session)) { }
 
@@ -23,18 +26,18 @@ internal sealed class SessionLease : IAsyncDisposable
 
     public ClusterSession Session => _shared.Session;
 
-    /// <summary>The open connection; not to be disposed.</summary>
+    /// <summary>The shared Kubernetes connection. Callers must not dispose it.</summary>
     public ICluster Kubernetes => _shared.Kubernetes;
 
-    /// <summary>False once all leases of the session have ended.</summary>
+    /// <summary>False once all leases of the session have been disposed.</summary>
     public bool IsSessionOpen => Volatile.Read(ref _shared.Leases) > 0;
 
-    /// <summary>This copy of the session uses the open connections. The session itself would connect to Kubernetes anew.</summary>
+    /// <summary>A copy of the session that reuses the open Kubernetes connection, where the original would open a new one.</summary>
     public ClusterSession Connected => Session with { Clusters = _shared };
 
     public RunContext ReadOnlyContext() => Connected.ReadOnlyContext();
 
-    /// <summary>Returns another lease of the same session. This one must not have ended.</summary>
+    /// <summary>Returns another lease on the same session. This lease must not be disposed yet.</summary>
     public SessionLease Share() => new(_shared);
 
     public ValueTask DisposeAsync() =>
@@ -53,7 +56,7 @@ internal sealed class SessionLease : IAsyncDisposable
         public ICluster Connect(KubernetesAccess access) =>
             access == session.Desired.Kubernetes ? Kubernetes : session.Clusters.Connect(access);
 
-        /// <summary>The session's own connector closes the connections.</summary>
+        /// <summary>Does nothing, because the session's own connector closes the connections.</summary>
         public void Dispose() { }
     }
 }

@@ -8,7 +8,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Answers requests for the status page. Filters and switches are read only while somebody looks.</summary>
+/// <summary>Serves the status page. XDP filter status and switch history are read only when the page is requested.</summary>
 internal sealed class StatusEndpoint(
     DriftWatcher watcher,
     RepairService repairs,
@@ -19,10 +19,10 @@ internal sealed class StatusEndpoint(
     TimeProvider time
 )
 {
-    /// <summary>However many people look, nodes are asked at most this often.</summary>
+    /// <summary>The minimum time between two queries of the nodes, regardless of the number of viewers.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(4);
 
-    /// <summary>A silent node must not hold up the page.</summary>
+    /// <summary>The query timeout, so that an unreachable node does not block the page.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     private static readonly string s_scriptHash = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(StatusPageAssets.Script)));

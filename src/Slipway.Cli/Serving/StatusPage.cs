@@ -111,7 +111,9 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             _ => ("good", "The cluster matches its spec"),
         };
 
-    /// <summary>A validator's title begins with its name, which says nothing to a reader who does not know the spec.</summary>
+    /// <summary>
+    /// Prefixes a validator's title with "Validator", because its name alone means nothing to a reader who does not know the spec.
+    /// </summary>
     private static string FormatTitle(ClusterFinding finding) => finding.IsAboutValidator ? $"Validator {finding.Title}" : finding.Title;
 
     private bool IsExplained(Drift drift) =>
@@ -209,7 +211,9 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private string Card(Drift drift) =>
         Card(drift.Kind == Drift.Problem ? "bad" : "warn", drift.Target, $"{drift.Kind} since {Time(drift.Since)}", Lines([drift.Text]));
 
-    /// <summary>A component can be present but unhealthy, so its card includes its differences from the spec.</summary>
+    /// <summary>
+    /// Renders a component's card. It includes differences from the spec, because a component can be present but unhealthy.
+    /// </summary>
     private string Card(ClusterPart part)
     {
         var drifts = Drifts.Where(drift => drift.Phase == part.Phase).ToList();

@@ -3,7 +3,9 @@ namespace Slipway.Cli.Serving;
 /// <summary>The script and the style sheet of the status page.</summary>
 internal static class StatusPageAssets
 {
-    /// <summary>Renews the page every 5 s, or says that it cannot: an old page must not go on showing that all is well.</summary>
+    /// <summary>
+    /// Refreshes the page every 5 s. On failure it shows a banner, so that a stale page does not keep reporting a healthy cluster.
+    /// </summary>
     public const string Script = """
         async function renew() {
           try {

@@ -7,7 +7,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Formats log entries for a person at a terminal: the time in UTC and the message, broken between words.</summary>
+/// <summary>Formats log entries for a terminal: the time in UTC and the word-wrapped message.</summary>
 internal sealed class TerminalLogLines(int width, bool color, TimeProvider time) : ConsoleFormatter(LogLines.FormatName)
 {
     private const string Indent = "    ";

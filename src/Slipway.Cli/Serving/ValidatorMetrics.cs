@@ -4,7 +4,7 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Prometheus metrics of validators. A value that was not seen is absent.</summary>
+/// <summary>Prometheus metrics of validators. A value that could not be observed is not published.</summary>
 internal sealed class ValidatorMetrics
 {
     private const double LamportsPerSol = 1e9;
@@ -65,10 +65,10 @@ internal sealed class ValidatorMetrics
             new(factory.CreateGauge($"slipway_validator_{name}", help, ["node", .. labels]), read);
     }
 
-    /// <returns>For each series, its labels but the node's.</returns>
+    /// <returns>The value of each series, with its labels other than the node.</returns>
     private delegate IEnumerable<(string[] Labels, double? Value)> Reader(ValidatorReport report, DateTimeOffset now);
 
-    /// <summary>A node that is only prepared for a validator has no metrics.</summary>
+    /// <summary>Updates the metrics. A node that is prepared for a validator but runs none has no metrics.</summary>
     public void Set(IReadOnlyList<ValidatorReport> validators, DateTimeOffset now)
     {
         var reports = validators.Where(report => report.State != ValidatorState.Absent).ToList();
@@ -91,7 +91,9 @@ internal sealed class ValidatorMetrics
         _nodes = [.. reports.Select(report => report.Node)];
     }
 
-    /// <summary>After a check without a result: no old value may say that all is well, and no alert may end.</summary>
+    /// <summary>
+    /// Marks all validators as unreachable after a failed check, so that stale values neither report health nor resolve alerts.
+    /// </summary>
     public void MarkUnknown() =>
         Set(
             [

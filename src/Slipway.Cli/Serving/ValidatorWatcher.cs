@@ -4,8 +4,8 @@ using Slipway.Core.Validators;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Asks the validators after each check, and between checks those that exist: no watch reports their slots. A check does not wait for
-/// this, because measuring slots takes seconds.
+/// Queries all nodes for validators after each check, and polls the known validators between checks, because no watch reports their slots.
+/// Checks do not wait for it, because measuring slots takes seconds.
 /// </summary>
 internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics metrics, TimeProvider time)
 {
@@ -18,10 +18,10 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
     /// <summary>The newest report of each node that has a validator or is prepared for one.</summary>
     public IReadOnlyList<ValidatorReport> Reports { get; private set; } = [];
 
-    /// <summary>When <see cref="Reports"/> came in.</summary>
+    /// <summary>When <see cref="Reports"/> was last updated.</summary>
     public DateTimeOffset Answered { get; private set; }
 
-    /// <summary>After a check with a result: looks for validators on all nodes.</summary>
+    /// <summary>Triggers a query of all nodes for validators. Called after each check that produced a result.</summary>
     public void AskSoon()
     {
         lock (_gate)
@@ -31,7 +31,9 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
         }
     }
 
-    /// <summary>After a check without a result: the validators are unknown until the next <see cref="AskSoon"/>.</summary>
+    /// <summary>
+    /// Marks the validators as unknown until the next <see cref="AskSoon"/>. Called after a check that produced no result.
+    /// </summary>
     public void Suspend()
     {
         lock (_gate)
@@ -63,7 +65,7 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
         HashSet<string>? nodes;
         lock (_gate)
         {
-            // Null stands for all nodes.
+            // Null means all nodes.
             nodes = _checked.Task.IsCompleted
                 ? null
                 : [.. Reports.Where(report => report.State != ValidatorState.Absent).Select(report => report.Node)];
@@ -110,7 +112,7 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
         }
     }
 
-    /// <summary>No old value may say that all is well.</summary>
+    /// <summary>Replaces the reports with unknown ones, so that stale values do not report a healthy validator.</summary>
     private void MarkUnknown(string reason = "cannot be looked up: the last check failed")
     {
         Reports =

@@ -11,7 +11,9 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>This loop steps one <see cref="VoteWatch"/>, lets it act within the leader's term, and outlasts its errors.</summary>
+/// <summary>
+/// Runs the steps of one <see cref="VoteWatch"/>, allows it to act only during the leader's term, and retries after errors.
+/// </summary>
 internal sealed class VoteLoop(
     CommandContext context,
     WatchedCluster cluster,
@@ -22,15 +24,20 @@ internal sealed class VoteLoop(
     Announcer announcer
 ) : ILeader
 {
-    /// <summary>A series of this many errors calls for a person.</summary>
+    /// <summary>The number of errors in a series after which an operator is alerted.</summary>
     private const int LastingErrors = 5;
 
-    /// <summary>A standby takes over after the six pauses of the Lease and up to two of its own. The rest is for slow answers.</summary>
+    /// <summary>
+    /// The maximum takeover time, in election intervals: six for the Lease to expire, up to two for the standby to notice, and the rest for
+    /// slow responses.
+    /// </summary>
     private const int PausesToTakeOver = 10;
 
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2);
 
-    /// <summary>A series ends after this long without an error. One good step proves little, because most steps only count.</summary>
+    /// <summary>
+    /// An error series ends after this long without an error. One successful step is not enough, because most steps only count slots.
+    /// </summary>
     private static readonly TimeSpan s_seriesEnd = TimeSpan.FromMinutes(3);
 
     private static readonly TimeSpan s_longestEdit = TimeSpan.FromMinutes(10);
@@ -67,7 +74,10 @@ internal sealed class VoteLoop(
             _ => DaemonRole.Leader,
         };
 
-    /// <param name="find">The loop ends when this finds no validator. It is asked between steps, so no edit interrupts a failover.</param>
+    /// <param name="find">
+    /// Finds the validator in the spec; the loop ends when it returns null. It is called only between steps, so a spec edit never
+    /// interrupts a failover.
+    /// </param>
     public async Task RunAsync(Func<ClusterSpec, ValidatorSpec?> find, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -89,10 +99,13 @@ internal sealed class VoteLoop(
         }
     }
 
-    /// <summary>A failover plans no reboot.</summary>
+    /// <summary>Does nothing, because a failover never reboots a node.</summary>
     void ILeader.ThrowIfOwnNodeGoesDown(PlannedAction action) { }
 
-    /// <summary>This check reads the clocks, because the term's token is cancelled late in a process that was frozen.</summary>
+    /// <summary>
+    /// Verifies that this daemon is still the leader. Reading the term checks the clocks, whereas the token is cancelled late in a process
+    /// that was frozen.
+    /// </summary>
     Task ILeader.BeforeEffectAsync(string runFolder)
     {
         _isActing = true;
@@ -163,7 +176,7 @@ internal sealed class VoteLoop(
 
     private void ReportBrokenSpec(string name)
     {
-        // The certificates of the last good session last a day.
+        // Report this early, because the certificates of the last valid session expire after a day.
         var isSpecBroken = cluster.HasKeys && cluster.TimeWithoutGoodSpec >= s_longestEdit;
         if (isSpecBroken && !_wasSpecBroken)
         {

@@ -7,10 +7,10 @@ using Slipway.Core.Timing;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Keeps watches open, and reports each change of their state. A watch that breaks has changed, and so has one that starts or recovers:
-/// it may have missed something.
+/// Keeps watches open, and reports each change of their state. A watch that fails, starts or recovers also counts as changed, because it
+/// may have missed events.
 /// </summary>
-/// <param name="changed">Gets the name of the watch.</param>
+/// <param name="changed">Called with the name of the watch that changed.</param>
 /// <param name="broken">Counts the watches that have failed and not yet recovered.</param>
 internal sealed partial class WatchKeeper(
     Action<string> changed,
@@ -22,7 +22,10 @@ internal sealed partial class WatchKeeper(
 {
     private const string Broken = "broken";
 
-    /// <summary>Shorter than the servers' and our own deadlines. Also ends a watch that has stalled on a connection that works.</summary>
+    /// <summary>
+    /// The time after which a watch is reopened. It is shorter than the server and client deadlines, and also ends a watch that stalled on
+    /// a working connection.
+    /// </summary>
     private static readonly TimeSpan s_lifetime = TimeSpan.FromMinutes(25);
 
     private static readonly TimeSpan s_firstDelay = TimeSpan.FromMilliseconds(500);
@@ -31,7 +34,7 @@ internal sealed partial class WatchKeeper(
     private readonly Lock _gate = new();
     private readonly Dictionary<string, KeptWatch> _kept = [];
 
-    /// <summary>Starts the watches that are not running, and forgets all others.</summary>
+    /// <summary>Starts the given watches if they are not running, and stops all others.</summary>
     public void Keep(IReadOnlyList<Watch> watches)
     {
         lock (_gate)
@@ -52,7 +55,9 @@ internal sealed partial class WatchKeeper(
         }
     }
 
-    /// <summary>Stops all watches before their connections close. Remembers their states, so that new connections cause no check.</summary>
+    /// <summary>
+    /// Stops all watches before their connections close. Keeps their states, so that reconnecting does not trigger a check.
+    /// </summary>
     public void Suspend()
     {
         lock (_gate)
@@ -82,7 +87,7 @@ internal sealed partial class WatchKeeper(
             if (failure is not null)
             {
                 SetState(kept, Broken, cancellationToken);
-                // Every restart of a server causes one failure.
+                // Log only the second consecutive failure, because every server restart causes one.
                 if (failures == 2)
                 {
                     LogBroken(watch.Name, redactor.Redact(failure));
@@ -94,7 +99,7 @@ internal sealed partial class WatchKeeper(
         }
     }
 
-    /// <returns>Why the watch broke; null when it ended in order.</returns>
+    /// <returns>Why the watch failed; null if it ended normally.</returns>
     private async Task<string?> FollowAsync(Watch watch, KeptWatch kept, CancellationToken cancellationToken)
     {
         using var lifetime = new CancellationTokenSource(s_lifetime, time);
@@ -108,7 +113,7 @@ internal sealed partial class WatchKeeper(
 
             return null;
         }
-#pragma warning disable CA1031 // Whatever broke it, the watch is opened again.
+#pragma warning disable CA1031 // The watch is reopened after any error.
         catch (Exception error)
 #pragma warning restore CA1031
         {
@@ -142,13 +147,13 @@ internal sealed partial class WatchKeeper(
 
         public string? State { get; set; }
 
-        /// <summary>Does nothing while it is running.</summary>
+        /// <summary>Starts the watch unless it is already running.</summary>
         public void Start(Func<CancellationToken, Task> run)
         {
             if (_stop is null)
             {
                 var running = new CancellationTokenSource();
-                // Not Cancel: that would run the watch's clean-up under the keeper's lock.
+                // Use CancelAsync, because Cancel would run the watch's cleanup under the keeper's lock.
                 _stop = () => _ = running.CancelAsync();
                 _ = Task.Run(() => run(running.Token));
             }

@@ -12,13 +12,13 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>The reads of <c>slipway serve</c>.</summary>
+/// <summary>The read operations that <c>slipway serve</c> performs on a cluster.</summary>
 internal interface IWatchedCluster
 {
-    /// <summary>Compares the cluster with the spec as it is now. Does not ask the validators.</summary>
+    /// <summary>Compares the cluster with the current spec. Does not query the validators.</summary>
     Task<ClusterStatus> CheckAsync(CancellationToken cancellationToken);
 
-    /// <param name="nodes">Null for all nodes, by the facts of the last check.</param>
+    /// <param name="nodes">The nodes to query; null for all nodes, using the facts of the last check.</param>
     /// <returns>Null while the spec is being reloaded; a check follows.</returns>
     Task<IReadOnlyList<ValidatorReport>?> AskValidatorsAsync(IReadOnlySet<string>? nodes, CancellationToken cancellationToken);
 
@@ -30,10 +30,12 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     : BackgroundService,
         IWatchedCluster
 {
-    /// <summary>Fewer than in a run: the calls that are under way make the peak of a check's memory.</summary>
+    /// <summary>The parallelism of a check. It is lower than in a run, because concurrent calls determine a check's peak memory.</summary>
     private const int NodesAtOnce = 12;
 
-    /// <summary>A session's certificate lasts a day. Whoever borrows the session has nearly all of that left.</summary>
+    /// <summary>
+    /// The age at which a session is replaced. Its certificate is valid for a day, so a borrower always has nearly all of that left.
+    /// </summary>
     private static readonly TimeSpan s_sessionLifetime = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan s_fileInterval = TimeSpan.FromSeconds(1);
@@ -41,7 +43,9 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     private readonly Lock _gate = new();
     private readonly TimeProvider _time = context.Environment.Time;
 
-    /// <summary>Replaced sessions stay here while they are borrowed: their secrets must still be kept out of the output.</summary>
+    /// <summary>
+    /// All open sessions. A replaced session stays here while it is borrowed, because its secrets must still be redacted.
+    /// </summary>
     private readonly List<SessionLease> _sessions = [];
 
     private volatile SpecFiles _files = new();
@@ -52,12 +56,12 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     private SessionLease? _lastGood;
     private Moment? _loadingSince;
 
-    /// <summary>Gets the result of each check, with the context that holds its facts.</summary>
+    /// <summary>Called with the result of each check and the context that holds its facts.</summary>
     public Func<RunContext, ClusterStatus, CancellationToken, Task>? Review { get; set; }
 
     public bool HasKeys => sessions.HasKeys;
 
-    /// <summary>The files have failed to load for this long.</summary>
+    /// <summary>How long the spec and its files have been failing to load.</summary>
     public TimeSpan TimeWithoutGoodSpec
     {
         get
@@ -69,7 +73,9 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         }
     }
 
-    /// <summary>This method lends a session also while the spec has errors: a typo must cost neither leadership nor a failover.</summary>
+    /// <summary>
+    /// Lends the last valid session, even while the spec has errors, so that a typo neither ends leadership nor prevents a failover.
+    /// </summary>
     public SessionLease? BorrowLastGood()
     {
         lock (_gate)
@@ -87,7 +93,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         }
     }
 
-    /// <summary>Starts a check with all files read again and with new connections.</summary>
+    /// <summary>Starts a check that rereads all files and opens new connections.</summary>
     public void Reload()
     {
         _mustReload = true;
@@ -96,7 +102,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
 
     public async Task<ClusterStatus> CheckAsync(CancellationToken cancellationToken)
     {
-        // By the wall clock, as certificates end: it goes on while the machine sleeps.
+        // Use the wall clock, as certificate expiry does, because it keeps running while the machine is suspended.
         if (_open is not { } open || _mustReload || _files.HaveChanged() || (_time.GetUtcNow() - open.Time).Duration() > s_sessionLifetime)
         {
             open = await LoadAsync(cancellationToken);
@@ -107,7 +113,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         var seen = await open.Watches.CheckAsync(check, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         watches.Keep(open.Watches.List(check));
-        // Nodes that refuse other secrets than their own tell nothing about themselves.
+        // Fail the check if the nodes reject these secrets, because nothing is then known about their state.
         if (seen.Pending.Unknown.FirstOrDefault(part => part.Node is null && part.Target == lease.Session.Spec.SecretsFile) is { } refused)
         {
             throw new SlipwayException(FailureReason.BadInput, refused.ToString());
@@ -144,7 +150,8 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // On a thread of its own: a file system can block, and waking the thread pool each second costs more than the comparison.
+        // Use a dedicated thread, because file system calls can block, and waking the thread pool each second costs more than the
+        // comparison.
         await Task.Factory.StartNew(
             () => PollFiles(stoppingToken),
             CancellationToken.None,
@@ -187,7 +194,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         await using var lease = new SessionLease(session);
         var open = Publish(lease, cancellationToken);
 
-        // Without its file a session gets new secrets, which the cluster refuses.
+        // Without a secrets file, the session has newly generated secrets that the cluster rejects, so do not keep it as the fallback.
         if (!HasKeys || File.Exists(session.Desired.SecretsPath))
         {
             await KeepAsLastGoodAsync(lease);
@@ -201,12 +208,12 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     {
         lock (_gate)
         {
-            // A check that hung on a file has timed out, and the next one may have loaded the spec.
+            // If this check hung on a file and timed out, a later check may already have loaded the spec.
             cancellationToken.ThrowIfCancellationRequested();
             _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
             _folder = lease.Session.Folder;
 
-            // The list holds no share. Even an ended lease still tells whether its session is open.
+            // The list holds no reference count. A disposed lease can still report whether its session is open.
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));

@@ -7,8 +7,8 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>This service posts messages in their order from a queue, so that a dead receiver delays nothing else.</summary>
-/// <param name="url">Errors and answers may quote it, so the log gets only their codes.</param>
+/// <summary>Posts messages in order from a background queue, so that an unreachable receiver delays nothing else.</summary>
+/// <param name="url">The secret webhook URL. Errors and responses may quote it, so only their codes are logged.</param>
 internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<Webhook> log) : BackgroundService
 {
     public const string Variable = "SLIPWAY_WEBHOOK_URL";
@@ -28,7 +28,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
 
     public void Post(string body) => _queue.Writer.TryWrite(body);
 
-    /// <summary>The messages that wait get a moment to go out.</summary>
+    /// <summary>Gives queued messages a short time to be sent, then stops.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         _queue.Writer.TryComplete();
@@ -39,7 +39,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // A redirect would turn the POST into a GET, whose success delivers nothing.
+        // Do not follow redirects, which would turn the POST into a GET that succeeds without delivering anything.
         using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = s_timeout };
         http.DefaultRequestHeaders.Add("User-Agent", "slipway");
         await foreach (var body in _queue.Reader.ReadAllAsync(stoppingToken))
@@ -68,7 +68,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
             var isTransient = answer.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
             return answer.IsSuccessStatusCode ? null : new($"it responded with status {(int)answer.StatusCode}", isTransient);
         }
-#pragma warning disable CA1031 // An error of a hosted service would end the daemon.
+#pragma warning disable CA1031 // An unhandled exception in a hosted service would stop the daemon.
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {

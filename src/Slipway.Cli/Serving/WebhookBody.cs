@@ -5,10 +5,13 @@ using Slipway.Core.Failover;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>This class writes one JSON body for both Slack and Discord. Each reads its own fields, and ignores the others.</summary>
+/// <summary>Builds one JSON body that works for both Slack and Discord. Each reads its own fields and ignores the others.</summary>
 internal static class WebhookBody
 {
-    /// <summary>Discord refuses more than 2,000 characters. This leaves room for a command, also if each character counts twice.</summary>
+    /// <summary>
+    /// Discord rejects more than 2,000 characters. This limit leaves room for a command, even if each character takes two UTF-16 code
+    /// units.
+    /// </summary>
     private const int LongestText = 800;
 
     public static string Write(string cluster, ValidatorNews news, CommandPrinter commands)
@@ -21,13 +24,15 @@ internal static class WebhookBody
             ["mrkdwn"] = false,
             ["unfurl_links"] = false,
             ["unfurl_media"] = false,
-            // Discord cannot turn markdown off, but it leaves a block of code as it is.
+            // Discord cannot disable Markdown, but does not format text in a code block.
             ["content"] = string.Join('\n', parts.Select(part => $"```\n{part.Replace('`', '\'')}\n```")),
             ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
         }.ToJsonString();
     }
 
-    /// <summary>This makes one line, and cuts its middle: the end says what a person must check before the command.</summary>
+    /// <summary>
+    /// Flattens the text to one line and truncates its middle, because the end says what an operator must check before running the command.
+    /// </summary>
     private static string Shorten(string text)
     {
         const int Half = LongestText / 2;

@@ -25,7 +25,9 @@ internal sealed class AccessFile
     /// <summary>The path as the user wrote it.</summary>
     public string PathOf(CommandContext context) => context.Get(_path)!;
 
-    /// <summary>Path of a talosconfig that is there: the given one, else $TALOSCONFIG, ./talosconfig or talosctl's own file.</summary>
+    /// <summary>
+    /// Returns the path of the talosconfig to read: the given path, or else $TALOSCONFIG, ./talosconfig or talosctl's default file.
+    /// </summary>
     public string ExistingPathOf(CommandContext context) =>
         context.Parsed.GetResult(_path) is { Implicit: false } ? PathOf(context)
         : context.Environment.Variable("TALOSCONFIG") is { Length: > 0 } named ? named

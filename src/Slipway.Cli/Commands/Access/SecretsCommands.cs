@@ -89,7 +89,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>The path of the spec's secrets; null without a valid spec, which this command does not need.</summary>
+    /// <summary>Returns the secrets path from the spec, or null if there is no valid spec. This command does not require one.</summary>
     private static async Task<string?> FindInSpecAsync(CommandContext context, CancellationToken cancellationToken)
     {
         try

@@ -87,7 +87,7 @@ internal sealed class TalosconfigCommand : SlipwayCommand
         return _file.Write(context, OperatorTalosconfig.Write(session.Spec, secrets.Os, identity.Pair, context.Get(_context)));
     }
 
-    /// <summary>Null when the option was not given.</summary>
+    /// <summary>Parses and validates the roles. Returns null if the option was not given.</summary>
     private static List<string>? Roles(string[] given)
     {
         List<string> roles = [.. given.SelectMany(value => value.Split(',')).Select(role => role.Trim()).Distinct()];

@@ -10,7 +10,7 @@ namespace Slipway.Cli.Commands.Access;
 /// <summary>Shows when the certificates of a talosconfig expire, and renews them.</summary>
 internal static class TalosconfigExpiry
 {
-    /// <param name="only">A context; null for all.</param>
+    /// <param name="only">The context to show, or null for all contexts.</param>
     public static async Task<int> PrintAsync(CommandContext context, string name, string? only, CancellationToken cancellationToken)
     {
         var now = context.Environment.Time.GetUtcNow();

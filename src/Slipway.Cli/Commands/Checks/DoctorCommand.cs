@@ -104,7 +104,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        // The parser takes the options of 'doctor' before the word 'network', and nothing here would read them.
+        // The parser accepts options of 'doctor' before the word 'network', but this command would ignore them, so reject them.
         var doctor = (CommandResult)context.Parsed.CommandResult.Parent!;
         if (doctor.Command.Options.FirstOrDefault(option => doctor.GetResult(option) is { Implicit: false }) is { } misplaced)
         {

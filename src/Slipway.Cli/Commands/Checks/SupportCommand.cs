@@ -92,7 +92,7 @@ internal sealed class SupportCommand : SlipwayCommand
     /// <summary>Replaces the items in place, so that the large texts are not held in memory twice.</summary>
     private static void Redact(List<SupportItem> items, Redactor redactor, IEnumerable<Sensitive> secrets)
     {
-        // The namespace is no secret, although configs have it in a field that is masked.
+        // The namespace is not a secret, although it appears in a config field that is masked.
         redactor.Register(secrets.Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
         for (var i = 0; i < items.Count; i++)
         {

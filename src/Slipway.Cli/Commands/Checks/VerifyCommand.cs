@@ -75,7 +75,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         var file = context.Get(_html);
         if (file is not null && !File.Exists(context.FullPath(file)))
         {
-            // The checks may take minutes: try the path first.
+            // The checks may take minutes, so first verify that the path is writable.
             Write(context, file, path =>
                 File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, options: FileOptions.DeleteOnClose).Dispose()
             );
@@ -122,7 +122,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         }
         catch (SlipwayException) when (SimulationWatch.IsSimulated)
         {
-            // A plain build has no probe, and simulated pods never start it.
+            // A plain build does not include the probe binary, and simulated pods never run it.
             return [];
         }
     }

@@ -54,7 +54,7 @@ internal sealed class DraftOptions
     /// <summary>All options except <see cref="Operators"/>.</summary>
     public IReadOnlyList<Option> Options => [.. MachineOptions, .. _validator.Options];
 
-    /// <summary>The same without the options that add a validator.</summary>
+    /// <summary>The options for the machines, without those that add a validator.</summary>
     public IReadOnlyList<Option> MachineOptions => [_filter, _profile, _mtu, _masquerade];
 
     public bool HasValidator(CommandContext context) => _validator.Options.Any(option => context.Get(option) is not null);
@@ -75,7 +75,7 @@ internal sealed class DraftOptions
         };
     }
 
-    /// <returns>The client that workers get a profile for; null when profiles are only proposed.</returns>
+    /// <returns>The validator client to tune the workers for, or null if the spec only suggests profiles.</returns>
     private ValidatorClient? ReadClient(CommandContext context, bool hasValidator)
     {
         var filter = context.Get(_filter) ?? FilterMode.Off;

@@ -33,7 +33,7 @@ internal sealed class DraftValidatorOptions
 
     public IReadOnlyList<Option<string?>> Options => [_image, _cluster, _voteAccount];
 
-    /// <returns>Null when no validator is asked for.</returns>
+    /// <returns>Null if no validator was requested.</returns>
     public DraftValidator? Read(CommandContext context, string[] arguments)
     {
         var command = context.Parsed.CommandResult.Command.Name;
@@ -75,7 +75,7 @@ internal sealed class DraftValidatorOptions
         return new(image, cluster, context.Get(_voteAccount)!, arguments);
     }
 
-    /// <summary>Reads a new spec, whose installer is not built yet, and checks its validator.</summary>
+    /// <summary>Parses a draft spec and checks its validator. The draft's installer does not have to exist yet.</summary>
     public static SpecResult ReadDraft(string command, string text)
     {
         var (spec, findings) = SpecReader.ReadForInstallers(command, text);
@@ -83,7 +83,7 @@ internal sealed class DraftValidatorOptions
         return new SpecResult(spec, [.. ofSpec, .. spec is null ? [] : SpecValidatorFindings.Check(spec, command)]);
     }
 
-    /// <summary>Points a finding to the command line, because a draft with errors is not printed.</summary>
+    /// <summary>Rewrites a finding to name the command-line option that caused it, because a draft with errors is not printed.</summary>
     public static Diagnostic ForCommandLine(Diagnostic finding)
     {
         var source = finding.Path.Split('.', '[') switch

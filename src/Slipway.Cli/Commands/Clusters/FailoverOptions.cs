@@ -5,7 +5,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>These options give the daemon its fence and its webhook. Both are checked at the start, long before they are needed.</summary>
+/// <summary>The daemon's fencing script and webhook options. Both are validated at startup, long before they are needed.</summary>
 internal sealed class FailoverOptions
 {
     public ProgramOptions Fence { get; } =
@@ -41,7 +41,7 @@ internal sealed class FailoverOptions
         {
             null => context.Environment.Variable(Webhook.Variable) is { Length: > 0 } text ? ParseUrl(Webhook.Variable, text) : null,
 
-            // The error about a missing file would quote a URL that was given in its place.
+            // Reject a URL here, because the "file not found" error would print it.
             var file when file.Length == 0 || file.Contains("://", StringComparison.Ordinal) => throw TextFiles.Bad(
                 WebhookFile.Name,
                 "is not a file name",

@@ -7,7 +7,9 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>This option names validators' keypairs. Its errors do not repeat its value, because somebody may paste a key there.</summary>
+/// <summary>
+/// The option that names validators' keypair files. Its errors never quote the value, because a user may paste a key there.
+/// </summary>
 internal sealed class IdentityOption : Option<string[]>
 {
     public IdentityOption()
@@ -19,8 +21,8 @@ internal sealed class IdentityOption : Option<string[]>
         HelpName = "[validator=]file";
     }
 
-    /// <summary>Returns the same cluster with the given keys as a part of its desired state.</summary>
-    /// <exception cref="BadInputException">A file cannot be the identity of its validator.</exception>
+    /// <summary>Returns a copy of the session with the given keypairs added to its desired state.</summary>
+    /// <exception cref="BadInputException">A file is not a valid identity keypair for its validator.</exception>
     public async Task<ClusterSession> AddKeysAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken)
     {
         var keys = new Dictionary<string, Keypair>();
@@ -45,7 +47,10 @@ internal sealed class IdentityOption : Option<string[]>
         };
     }
 
-    /// <summary>Lists the files that the option may mean. Only the spec could tell whether a name stands before an equals sign.</summary>
+    /// <summary>
+    /// Lists every path that the option's values may refer to. Without the spec, the text before '=' could be a validator name or part of
+    /// the path.
+    /// </summary>
     public IEnumerable<string> ListPaths(CommandContext context) =>
         from value in context.Get(this) ?? []
         from path in new[] { value, value.Split('=', 2)[^1] }

@@ -264,7 +264,7 @@ internal sealed class InitCommand : SlipwayCommand
             };
     }
 
-    /// <summary>Writes the 'import' command that has the choices of this command line.</summary>
+    /// <summary>Returns the 'slipway import' command with the same options as this 'init' command.</summary>
     private string WriteImportCommand(CommandContext context)
     {
         var cilium = _versions.Options.OfType<Option<WantedCilium?>>();
@@ -309,7 +309,7 @@ internal sealed class InitCommand : SlipwayCommand
     /// <summary>True if a machine responds at the endpoint. A virtual IP there would take over the traffic of a load balancer.</summary>
     private static async Task<bool> IsTakenAsync(Uri endpoint, ProxySettings proxy, CancellationToken cancellationToken)
     {
-        // Linux gives up on a neighbor after 3 s.
+        // Linux reports a host as unreachable after 3 s of failed neighbor resolution, so wait longer than that.
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(TimeSpan.FromSeconds(5));
         try
@@ -324,7 +324,7 @@ internal sealed class InitCommand : SlipwayCommand
         }
     }
 
-    /// <summary>Continues the names of the spec, if there is one: after worker1 comes worker2.</summary>
+    /// <summary>Names the new nodes after those in the existing spec, if there is one. For example, worker2 follows worker1.</summary>
     private static async Task<IReadOnlyList<DraftNode>> NameAsAdditionsAsync(
         CommandContext context,
         List<DraftNode> nodes,

@@ -33,7 +33,10 @@ internal static class InitVersionChecks
         }
     }
 
-    /// <summary>The Talos that a machine booted validates the machine's first config, whichever version that config installs.</summary>
+    /// <summary>
+    /// Throws if the booted Talos version cannot accept the machine's first config. The booted version validates that config, regardless of
+    /// the version that it installs.
+    /// </summary>
     public static void ThrowIfBootImageUnfit(DraftNode node, ReleaseVersion talos, ReleaseVersion kubernetes)
     {
         if (node.Observation.Talos is not { } booted || booted.Line == talos.Line)

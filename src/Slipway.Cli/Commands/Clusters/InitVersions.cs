@@ -9,7 +9,10 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>The versions that 'init' writes: those that were named, else the newest patch that a registry or the table has.</summary>
+/// <summary>
+/// Chooses the versions that 'init' writes: those on the command line, or else the newest patch releases in a registry or the built-in
+/// table.
+/// </summary>
 internal sealed class InitVersions
 {
     private static readonly TimeSpan s_registryTimeout = TimeSpan.FromSeconds(8);
@@ -129,7 +132,10 @@ internal sealed class InitVersions
         return new(talos, kubernetes, cilium);
     }
 
-    /// <summary>Finds the newest patch release. If the registry fails, keeps the known one, unless the registry lacks it.</summary>
+    /// <summary>
+    /// Finds the newest patch release. If the query fails, falls back to the known release, unless the registry has already reported it
+    /// missing.
+    /// </summary>
     private static async Task<Choice> AskRegistryAsync(
         HttpClient http,
         PatchSearch search,
@@ -179,7 +185,9 @@ internal sealed class InitVersions
         }
     }
 
-    /// <summary>Keeps a machine on the older Talos minor version that it booted, because that version must parse its config.</summary>
+    /// <summary>
+    /// Pins each machine that booted an older Talos minor version to that version, because that version must parse its config.
+    /// </summary>
     public static List<DraftNode> KeepLines(CommandContext context, List<DraftNode> nodes, ReleaseVersion talos, ReleaseVersion kubernetes)
     {
         nodes.ForEach(node => InitVersionChecks.ThrowIfBootImageUnfit(node, talos, kubernetes));
@@ -195,7 +203,9 @@ internal sealed class InitVersions
         return kept;
     }
 
-    /// <param name="Doubt">Why a newer patch may exist; null when a registry or the operator has decided.</param>
+    /// <param name="Doubt">
+    /// Why a newer patch release may exist; null if a registry confirmed the version or the operator specified it.
+    /// </param>
     private sealed record Choice(KnownProduct Product, ReleaseVersion Version, string? Doubt);
 }
 

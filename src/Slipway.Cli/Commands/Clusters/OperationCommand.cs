@@ -18,7 +18,7 @@ internal abstract class OperationCommand : SlipwayCommand
     /// <inheritdoc cref="OperationRunner.IsRescue"/>
     protected virtual bool IsRescue => false;
 
-    /// <summary>True when standard output belongs to a program that the operation runs.</summary>
+    /// <summary>True if standard output is reserved for a program that the operation runs.</summary>
     protected virtual bool PassesOutputOn => false;
 
     /// <returns>False after a dry run.</returns>
@@ -46,7 +46,7 @@ internal abstract class OperationCommand : SlipwayCommand
 
     protected bool IsDryRun(CommandContext context) => context.Get(_dryRun);
 
-    /// <summary>Prints the result of a dry run, and throws the error that the run would end with.</summary>
+    /// <summary>Prints the result of a dry run, and throws the error that the real run would fail with.</summary>
     internal static void Print(CommandContext context, Proposal proposal)
     {
         var error = proposal.Refusal ?? proposal.Ending;

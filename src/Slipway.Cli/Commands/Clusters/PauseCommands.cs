@@ -6,7 +6,7 @@ using Slipway.Core.Daemon;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>Like the emergency switches it takes no lock, and works with a spec that has errors.</summary>
+/// <summary>Pauses the daemon. Like the emergency commands, it takes no lock and works even if the spec has errors.</summary>
 internal sealed class PauseCommand : SlipwayCommand
 {
     private const int LongestReason = 200;
@@ -41,7 +41,7 @@ internal sealed class PauseCommand : SlipwayCommand
         var kubernetes = session.Clusters.Connect(session.Desired.Kubernetes);
         var reason = context.Get(_reason) is { Length: > 0 } given ? given : null;
         var pause = new DaemonHold(reason ?? "no reason given", DaemonRecords.User, session.Time.GetUtcNow());
-        // A second pause does not hide a colleague's reason.
+        // Without --reason, keep an existing pause, so that another operator's reason is not overwritten.
         var record = await new DaemonRecords(kubernetes).UpdateAsync(
             found => found with { Pause = reason is null ? found.Pause ?? pause : pause },
             cancellationToken

@@ -68,7 +68,8 @@ internal sealed class PlanCommand()
                 : null;
         var verdict = seen.Judge();
 
-        // A problem that a warning states is not printed, but stays in the plan so that the summary does not call the cluster healthy.
+        // A problem that a warning already reports is not printed again, but stays in the plan so that the summary does not call the
+        // cluster healthy.
         var problems = seen.Pending.Problems.Where(problem =>
             FindingsView.IsInWarning(seen.Pending, problem) || !verdict.ExplainsNode(problem.Node)
         );

@@ -7,7 +7,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>The two options that name a program of the operator's and its timeout.</summary>
+/// <summary>A pair of options: the path of an operator-supplied program, and its timeout.</summary>
 internal sealed class ProgramOptions(Option<string?> program, Option<TimeSpan?> timeout)
 {
     public IEnumerable<Option> All => [program, timeout];
@@ -39,7 +39,7 @@ internal sealed class ProgramOptions(Option<string?> program, Option<TimeSpan?> 
             : path;
     }
 
-    /// <summary>Passes the options on to a daemon in a pod.</summary>
+    /// <summary>Returns the command-line arguments that pass these options to a daemon in a pod.</summary>
     public IEnumerable<string> ListPodArguments(CommandContext context)
     {
         if (context.Get(program) is { } path)

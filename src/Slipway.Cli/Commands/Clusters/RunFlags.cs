@@ -81,7 +81,7 @@ internal sealed class RestartWindowFlags
         };
 }
 
-/// <summary>Options of <c>up</c> for when nodes go down, and how many at the same time.</summary>
+/// <summary>Options of <c>up</c> that control when nodes go down, and how many at a time.</summary>
 internal sealed class RolloutFlags
 {
     private readonly Option<int?> _atOnce = new("--at-once")
@@ -112,7 +112,7 @@ internal sealed class RolloutFlags
         };
 }
 
-/// <summary>Option of every command that takes nodes down: the spec's maintenance windows hold unless it is given.</summary>
+/// <summary>The option that overrides the spec's maintenance windows, for every command that takes nodes down.</summary>
 internal sealed class WindowFlag
 {
     public Option<bool> Option { get; } = new("--ignore-windows") { Description = "proceed even outside the maintenance windows" };
@@ -139,7 +139,7 @@ internal sealed class RebootModeFlag
         };
 }
 
-/// <summary>Option of the commands that can give a running node another network.</summary>
+/// <summary>The option for commands that can change a running node's network configuration.</summary>
 internal static class UntestedNetworkOption
 {
     public static Option<bool> Create() =>

@@ -100,7 +100,7 @@ internal sealed class ServeCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Reports errors in the spec at the start, as other commands do.</summary>
+    /// <summary>Loads the spec at startup, so that its errors are reported as by other commands.</summary>
     /// <returns>The cluster's state folder.</returns>
     private static async Task<StateFolder> CheckSpecAsync(
         CommandContext context,
@@ -128,7 +128,7 @@ internal sealed class ServeCommand : SlipwayCommand
         return IPEndPoint.TryParse(address, out var listen) && listen.Port != 0 ? listen : null;
     }
 
-    /// <summary>A pipe of the shell has an end, and a change of one file has all of them read again.</summary>
+    /// <summary>Rejects a shell pipe, which can be read only once. The daemon rereads all files whenever one of them changes.</summary>
     private static void ThrowIfGoneOnceRead(string path, string option)
     {
         if (RegularFile.IsInherited(path))
@@ -137,7 +137,7 @@ internal sealed class ServeCommand : SlipwayCommand
         }
     }
 
-    /// <summary>The web server would log a stack trace.</summary>
+    /// <summary>Throws if the address cannot be bound. Checked in advance, because the web server would log a stack trace.</summary>
     private static void ThrowIfTaken(IPEndPoint listen)
     {
         try

@@ -7,7 +7,10 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Shows the plan, and asks at the terminal unless the plan is empty or <c>--yes</c> is given.</summary>
 internal sealed class TerminalApprover(CommandContext context) : IApprover
 {
-    /// <summary>A run asks again if it finds changes that the approved plan lacks. It may have made the others by then.</summary>
+    /// <summary>
+    /// True after the first approval. A run asks again if it finds changes outside the approved plan, and may already have applied the
+    /// approved changes.
+    /// </summary>
     private bool _hasApproved;
 
     public bool IsPerson => !context.Settings.Yes;
@@ -16,10 +19,11 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
     {
         var asks = !proposal.Plan.IsEmpty && !context.Settings.Yes;
 
-        // An operator must know before answering that the run will skip a node, although the run also ends with that error.
+        // When asking, show that the run will skip a node even though its final error also says so: the operator must know before
+        // answering.
         var expectedError = asks ? proposal.Refusal : proposal.Refusal ?? proposal.Ending;
 
-        // Also with --yes: the log of a pipeline must show the plan.
+        // Print the plan even with --yes, so that it appears in a pipeline's log.
         ProposalView.WriteBeforeRun(context.Output, proposal, expectedError);
         if (!asks)
         {

@@ -98,7 +98,7 @@ public sealed class UpCommand : SlipwayCommand
             : await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
         if (folder is not null)
         {
-            // This comes before the spec is judged: one with an error is committed too.
+            // Do this before validating the spec, because users also commit specs that have errors.
             await folder.MakeSafeToCommitAsync(context, cancellationToken);
         }
 
@@ -140,7 +140,7 @@ public sealed class UpCommand : SlipwayCommand
         }
         finally
         {
-            // A run that fails says it too, because the next one finds the file and says nothing.
+            // Print this even if the run fails, because later runs find the file and stay quiet.
             if (!hadSecrets && File.Exists(secrets))
             {
                 context.Output.Message("note: ", "yellow", $"back up {secrets} now: it is new, and holds all keys of the cluster");
@@ -155,10 +155,12 @@ public sealed class UpCommand : SlipwayCommand
         (session.Operations(context) with { HoldsLock = true }).RunAsync(UpOperation.Create(), cancellationToken);
 
     /// <summary>Runs a plan that is approved already. The caller holds the lock of the state folder.</summary>
-    /// <param name="plan">Saved beside the journal when <paramref name="approved"/> is null.</param>
-    /// <param name="approved">The run makes only the changes in this plan; null (no limit) only for rehearsed machines.</param>
+    /// <param name="plan">Saved next to the journal if <paramref name="approved"/> is null.</param>
+    /// <param name="approved">
+    /// The run makes only the changes in this plan. Null removes that restriction, and is meant only for simulated machines.
+    /// </param>
     /// <param name="observer">Second reporter that gets the same events.</param>
-    /// <param name="phases">Phases of another kind of run; null for those of day 0.</param>
+    /// <param name="phases">The phases to run; null for the phases of 'up'.</param>
     [Obsolete("Use ClusterSession.Operations.")]
     public static Task<RunReport> RunAsync(
         CommandContext context,

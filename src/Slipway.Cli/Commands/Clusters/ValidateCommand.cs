@@ -40,7 +40,7 @@ internal sealed class ValidateCommand()
         var nodes = $"{Count(controlPlanes, "control plane")}, {Count(workers, "worker")}";
         var warnings = findings.Count > 0 ? $", {Count(findings.Count, "warning")}" : "";
         context.Output.Write("Validation", result, $"{request.File}: valid: cluster {spec.Name}, {nodes}{warnings}");
-        // Only a hint: without contacting it, a free address cannot be distinguished from a load balancer.
+        // This is only a hint, because an offline check cannot distinguish an unused address from a load balancer.
         var free = FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>());
         if (free?.FindLeaseHolder(spec) is { } holder)
         {
@@ -51,7 +51,7 @@ internal sealed class ValidateCommand()
             context.Output.Hint($"the endpoint needs a load balancer at {free.Address}, or 'virtualIP: {free.Address}' under 'network'");
         }
 
-        // No finding either: the name may as well lead straight to the control planes.
+        // This is also only a hint, because the name may resolve directly to the control planes.
         if (spec is { Policies.HostFirewall: true, Endpoint.HostNameType: UriHostNameType.Dns })
         {
             context.Output.Hint(

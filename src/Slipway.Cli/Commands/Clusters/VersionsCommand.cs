@@ -61,7 +61,10 @@ internal sealed class VersionsCommand : SlipwayCommand
         return report.Unknown.Count > 0 ? ExitCodes.Unreachable : ExitCodes.Ok;
     }
 
-    /// <summary>Scripts that name no cluster expect the known releases and exit code 0, even if there is a talosconfig.</summary>
+    /// <summary>
+    /// Prints the known releases, with the running versions if available. Scripts that name no cluster expect this document and exit code
+    /// 0, even if a talosconfig exists.
+    /// </summary>
     private static void PrintKnown(CommandContext context, VersionReport? running, DateTimeOffset now)
     {
         var known = KnownVersions.Create(VersionTable.Known) with { Running = running };

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Cli.Commands.Clusters;
 
 /// <summary>The value of <c>--cilium-version</c>.</summary>
-/// <param name="IsExact">False if only a minor version was given, which stands for its newest patch release.</param>
+/// <param name="IsExact">False if only a minor version was given, which selects its newest patch release.</param>
 internal sealed record WantedCilium(ReleaseVersion Version, bool IsExact)
 {
     public static Option<WantedCilium?> CreateOption(string description) =>

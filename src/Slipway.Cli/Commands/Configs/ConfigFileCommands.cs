@@ -80,7 +80,7 @@ internal sealed class ConfigDiffCommand : SlipwayCommand
         return changes.Count == 0 ? ExitCodes.Ok : ExitCodes.ChangesPending;
     }
 
-    /// <summary>Parses the config once, so that errors name this file.</summary>
+    /// <summary>Reads the config and checks that it parses, so that errors name this file.</summary>
     internal static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
         var text = await MachineConfigFiles.ReadAsync(context, name, cancellationToken);
@@ -180,7 +180,8 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
     }
 
     /// <summary>
-    /// Same rule as talosctl: text with a blank, a line break or a leading JSON bracket is a patch, anything else is a file name.
+    /// Returns the file name, or null for an inline patch. As in talosctl, text is inline if it has a space, a line break or a leading JSON
+    /// bracket.
     /// </summary>
     private static string? FileOf(string given) =>
         given.StartsWith('@') ? given[1..]

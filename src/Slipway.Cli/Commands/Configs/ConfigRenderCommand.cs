@@ -112,7 +112,10 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
         context.Output.Write("RenderedConfigs", new Rendering(written), lines);
     }
 
-    /// <summary>One config as it is, for pipes. Several are separated by a comment, because each has many YAML documents.</summary>
+    /// <summary>
+    /// Joins the configs for standard output. A single config is unchanged, so it can be piped. Several each get a header comment, because
+    /// each has many YAML documents.
+    /// </summary>
     private static string Join(IReadOnlyList<RenderedConfig> configs) =>
         configs is [var only]
             ? only.Config!

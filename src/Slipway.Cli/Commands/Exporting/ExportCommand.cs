@@ -93,6 +93,6 @@ internal sealed class ExportCommand : SlipwayCommand
         return ExportedCluster.FromRunning(context, known, running, ClusterImport.Create(running, choices));
     }
 
-    /// <param name="Files">Relative to the directory.</param>
+    /// <param name="Files">Paths relative to the export directory.</param>
     internal sealed record Result(string Folder, IReadOnlyList<string> Files, string Commands, IReadOnlyList<string> Notes);
 }

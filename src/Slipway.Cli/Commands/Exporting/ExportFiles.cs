@@ -22,10 +22,10 @@ internal sealed record ExportedInstaller(InstallerRequest Request, ImagerRun Run
 /// <summary>The files of an export. Each is checked for secrets before any is written.</summary>
 internal sealed class ExportFiles
 {
-    /// <summary>The commands put credentials, whole machine configs and installers here. Git ignores it.</summary>
+    /// <summary>The directory in which the script writes credentials, complete machine configs and installers. Git ignores it.</summary>
     public const string Generated = "generated";
 
-    /// <summary>Git ignores it too, because it has this computer's paths.</summary>
+    /// <summary>The script that applies the export. Git ignores it, because it contains local paths.</summary>
     public const string Script = "apply.sh";
 
     public const string Values = "cilium/values.yaml";
@@ -51,14 +51,14 @@ internal sealed class ExportFiles
 
     public string Folder { get; }
 
-    /// <summary>Relative to <see cref="Folder"/>.</summary>
+    /// <summary>The paths of all exported files, relative to <see cref="Folder"/>.</summary>
     public IReadOnlyList<string> Paths => [.. _files.Keys.Union(ListExtensions().Select(PathOfExtension))];
 
     public IReadOnlyList<string> Notes => _notes;
 
     public IReadOnlyList<ExportedInstaller> Installers => _installers;
 
-    /// <summary>The schematics that the image factory must know, by their paths in the export.</summary>
+    /// <summary>The schematics to register with the image factory, keyed by their paths in the export.</summary>
     public Dictionary<string, Schematic> Schematics { get; } = [];
 
     /// <summary>The folder for a copy of the rehearsal's chart.</summary>
@@ -85,7 +85,10 @@ internal sealed class ExportFiles
         return export;
     }
 
-    /// <summary>Talos' merge cannot empty a value or shorten a list, so a first patch may delete what the second sets.</summary>
+    /// <summary>
+    /// Returns the paths of a node's patches. There can be two, because Talos' merge cannot clear a value or shorten a list: the first
+    /// patch deletes what the second sets.
+    /// </summary>
     public static IReadOnlyList<string> ListPatches(ExportedNode node) =>
         node.Patches.Count == 1
             ? [$"patches/{node.Spec.Name}.yaml"]
@@ -146,7 +149,7 @@ internal sealed class ExportFiles
         }
     }
 
-    /// <summary>Lists the values of the node's running config that no command would show.</summary>
+    /// <summary>Lists the values in the node's running config that Slipway masks as secrets.</summary>
     private List<string> ListHiddenValues(ExportedNode node)
     {
         if (_cluster.Running?.Facts.Nodes.First(live => live.Name == node.Spec.Name).Config.Reveal() is not { } config)
@@ -171,7 +174,10 @@ internal sealed class ExportFiles
         }
     }
 
-    /// <summary>talosctl cannot send an archive to a node, so each installer that 'up' would send goes through a registry.</summary>
+    /// <summary>
+    /// Adds the installers that 'up' would send as archives. talosctl cannot send an archive to a node, so the script pushes them to a
+    /// registry.
+    /// </summary>
     private async Task AddInstallersAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var nodes = _cluster.Nodes.Where(node => node is { NeedsUpgrade: true, Image.Archive: not null }).ToList();

@@ -123,7 +123,9 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
         Line($"until {Join(["kubectl", "get", "nodes", .. Nodes.Select(node => node.Spec.Name)])}; do sleep 5; done");
     }
 
-    /// <summary>Returns the argument for --with-secrets, after the command that creates that file if the spec has none yet.</summary>
+    /// <summary>
+    /// Returns the argument for --with-secrets. If the secrets file does not exist, first adds the command that creates it.
+    /// </summary>
     private string ChooseSecrets()
     {
         var path = cluster.Desired.SecretsPath;
@@ -144,7 +146,9 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             ?? $"{Generated}/{ExportedCluster.FindConfigFormat(Spec, node).Line}/{role}.yaml";
     }
 
-    /// <summary>Cilium comes before any reboot, because from Talos 1.14 on a node loses its CNI config at boot.</summary>
+    /// <summary>
+    /// Adds the commands that install Cilium. They must precede any reboot, because from Talos 1.14 a node loses its CNI config at boot.
+    /// </summary>
     private void InstallCilium(IReadOnlyList<ManifestId> replaced)
     {
         var release = cluster.Running?.Facts.Cluster.Release;
@@ -170,7 +174,7 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
 
         Section(release is null ? "Install Cilium" : "Upgrade Cilium, which restarts its agents");
 
-        // The file lacks the running values that may be secrets.
+        // Reuse the release's values, because the exported file omits those that may be secrets.
         string[] reuse = release is null ? [] : ["--reset-then-reuse-values"];
         Line(Join(["helm", "upgrade", "--install", .. chart, .. reuse]));
         Line("kubectl -n kube-system rollout status daemonset/cilium");
@@ -181,7 +185,10 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             ? [Path.Combine(files.ChartFolder, "cilium")]
             : ChartArguments.For(Spec.Cilium.Chart, $"{Spec.Cilium.Version}", files.ChartFolder);
 
-    /// <summary>A staged config reboots nothing by itself, and talosctl waits for each reboot, so one node is down at a time.</summary>
+    /// <summary>
+    /// Adds the commands that patch and reboot the nodes. Staging a config causes no reboot, and talosctl waits for each reboot, so only
+    /// one node is down at a time.
+    /// </summary>
     private void PatchNodes()
     {
         foreach (var node in Nodes.Where(node => node.HasOldRules || node.Patches.Count > 0))

@@ -20,18 +20,18 @@ using Slipway.Talos.Pki;
 namespace Slipway.Cli.Commands.Exporting;
 
 /// <summary>A node of an export.</summary>
-/// <param name="Patches">They turn the config that the node starts from into the one that 'up' would send.</param>
+/// <param name="Patches">The config patches that turn the node's initial config into the config that 'up' would send.</param>
 internal sealed record ExportedNode(NodeSpec Spec, NodeImage Image, IReadOnlyList<Sensitive> Patches, bool NeedsUpgrade)
 {
-    /// <summary>True if the node must reboot to lose the rules of flannel or kube-proxy.</summary>
+    /// <summary>True if the node must reboot to clear the rules left by flannel or kube-proxy.</summary>
     public bool HasOldRules { get; init; }
 }
 
 /// <summary>The running cluster of an export, and how talosctl reaches it.</summary>
 internal sealed record RunningCluster(TalosconfigNodes Access, LiveCluster Facts);
 
-/// <summary>The difference between what 'up' would make of a cluster, and what the cluster starts from.</summary>
-/// <param name="Running">Null for a spec. Its nodes start from their base configs.</param>
+/// <summary>The changes from a cluster's initial state to the state that 'up' would produce.</summary>
+/// <param name="Running">The running cluster, or null when exporting a spec, whose nodes start from their base configs.</param>
 internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<ExportedNode> Nodes, RunningCluster? Running)
 {
     private const string ForBlankMachines =
@@ -44,7 +44,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
 
     public ClusterSpec Spec => Desired.Spec;
 
-    /// <summary>Renders the spec that 'import' would write, in memory.</summary>
+    /// <summary>Creates the export of a running cluster, by rendering in memory the spec that 'import' would write.</summary>
     public static ExportedCluster FromRunning(CommandContext context, TalosconfigNodes access, LiveCluster cluster, ImportedSpec imported)
     {
         var read = SpecReader.Read(GlobalOptions.DefaultFile, imported.Text);
@@ -74,7 +74,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         };
     }
 
-    /// <summary>Leaves out the user's patches that may hold a secret. Contacts nothing.</summary>
+    /// <summary>Creates the export of a spec, without network access. Omits user patches that may contain a secret.</summary>
     public static async Task<ExportedCluster> FromSpecAsync(CommandContext context, SpecInput input)
     {
         var files = input.OpenFolder();
@@ -120,7 +120,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         };
     }
 
-    /// <summary>Generates what 'talosctl gen config' writes without patches, so with Talos' default address ranges.</summary>
+    /// <summary>Generates the config that 'talosctl gen config' writes without patches, which has Talos' default address ranges.</summary>
     private static string Generate(ClusterSpec spec, NodeSpec node, SecretsBundle secrets) =>
         ConfigGenerator.Generate(
             new GenerateRequest
@@ -135,7 +135,9 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             }
         );
 
-    /// <summary>A file that cannot be read counts as harmless here, so that loading the spec reports it.</summary>
+    /// <summary>
+    /// Lists the patches that may contain a secret. An unreadable file is not listed, so that loading the spec reports the error.
+    /// </summary>
     private static List<PatchRef> ListSecretPatches(ClusterSpec spec, SpecFolder files)
     {
         var ignored = new List<Diagnostic>();

@@ -8,7 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Filter;
 
-/// <summary>Base of the commands that read the filters of nodes.</summary>
+/// <summary>Base class of the commands that read the XDP filter's state from nodes.</summary>
 internal abstract class XdpCommand : SlipwayCommand
 {
     private readonly NodesOption _nodes = new("only these nodes (default: all nodes with the XDP filter)");

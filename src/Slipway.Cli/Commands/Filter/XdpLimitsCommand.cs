@@ -120,10 +120,10 @@ internal sealed class XdpLimitsCommand()
 
     private static string Figures(RateLimit? limit) => limit is null ? "none" : $"{limit.PacketsPerSecond}/{limit.Burst}";
 
-    /// <param name="Cluster">Its name; null without a spec.</param>
-    /// <param name="Headroom">Defaults are this many times the protocol's rates.</param>
-    /// <param name="Limits">While no port's role is learnt.</param>
-    /// <param name="GuardedOnceLearnt">The limits of ports without a role, once the others have theirs.</param>
+    /// <param name="Cluster">The cluster's name; null without a spec.</param>
+    /// <param name="Headroom">The factor by which the default limits exceed the protocol's expected rates.</param>
+    /// <param name="Limits">The limits that apply before any port roles are learned.</param>
+    /// <param name="GuardedOnceLearnt">The limits for ports without a role, after the other ports' roles are learned.</param>
     /// <param name="Known">Networks that get the limits of known senders.</param>
     internal sealed record XdpLimits(
         string? Cluster,
@@ -133,7 +133,7 @@ internal sealed class XdpLimitsCommand()
         IReadOnlyList<string> Known
     )
     {
-        /// <summary>Those beside the pools of <see cref="Limits"/>.</summary>
+        /// <summary>The reserves that supplement the pools in <see cref="Limits"/>.</summary>
         public IReadOnlyList<PeerReserves> Reserves => [.. Limits.Select(PeerReserves.Beside).OfType<PeerReserves>()];
     }
 }

@@ -50,7 +50,7 @@ internal sealed class XdpModeCommand : OperationCommand
         return ExitCodes.Ok;
     }
 
-    /// <returns>The exit code; null when no node has a filter to switch, and the spec is fit for an ordinary run.</returns>
+    /// <returns>The exit code, or null if no node has a filter to switch and the spec is valid enough for a normal run.</returns>
     private async Task<int?> SwitchAtOnceAsync(
         CommandContext context,
         FilterMode mode,
@@ -78,7 +78,7 @@ internal sealed class XdpModeCommand : OperationCommand
 
         var (filters, report) = await change.SwitchAsync(cancellationToken);
         filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was skipped: {error}")] };
-        // Scripts know a different document from each of the two modes.
+        // The two modes print different document kinds, and scripts depend on that.
         if (mode == FilterMode.Off)
         {
             context.Output.Write("RunReport", report with { Warnings = filters.Problems }, WriteTable);

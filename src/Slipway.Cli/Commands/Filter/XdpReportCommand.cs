@@ -6,7 +6,7 @@ namespace Slipway.Cli.Commands.Filter;
 
 internal sealed class XdpReportCommand : XdpCommand
 {
-    /// <summary>Long enough for leader slots of a small validator, and for the daily rhythm of the traffic.</summary>
+    /// <summary>Long enough to cover a small validator's leader slots and the daily traffic cycle.</summary>
     private static readonly TimeSpan s_minObserved = TimeSpan.FromDays(1);
 
     private readonly Option<TimeSpan?> _minObserved = DurationOption.Named(

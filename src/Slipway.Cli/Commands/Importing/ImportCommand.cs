@@ -87,7 +87,7 @@ internal sealed class ImportCommand : SlipwayCommand
             return await ImportClusterAsync(context, [], cancellationToken);
         }
 
-        // The parser assigns the validator's first argument to the file.
+        // With validator options, the parser mistakes the validator's first argument for the file argument.
         return _choices.HasValidator(context)
             ? await ImportClusterAsync(context, [file, .. arguments], cancellationToken)
             : await ImportFileAsync(context, file, cancellationToken);
@@ -150,7 +150,7 @@ internal sealed class ImportCommand : SlipwayCommand
         return cluster.Unread.Count > 0 ? ExitCodes.Unreachable : code;
     }
 
-    /// <summary>Refuses a mistake in the validator's options before any file is written, so that the command can be repeated.</summary>
+    /// <summary>Rejects invalid validator options before any file is written, so that the command can be run again.</summary>
     private void CheckValidator(CommandContext context, ImportedSpec imported)
     {
         var findings = DraftValidatorOptions.ReadDraft(Name, imported.Text).Findings;
@@ -164,7 +164,7 @@ internal sealed class ImportCommand : SlipwayCommand
                 + "(default: the running version, or the newest that is compatible with the cluster's Kubernetes)"
         );
 
-    /// <summary>A cluster that already runs the requested minor version keeps its patch release.</summary>
+    /// <summary>Chooses the Cilium version. A cluster that already runs the requested minor version keeps its patch release.</summary>
     public static ReleaseVersion? ChooseCilium(WantedCilium? wanted, LiveCluster cluster)
     {
         var running = LiveCilium.FindVersion(cluster.Cluster);
@@ -172,7 +172,7 @@ internal sealed class ImportCommand : SlipwayCommand
     }
 }
 
-/// <summary>The folder in which another tool keeps its files.</summary>
+/// <summary>The directory that contains the files of talhelper or topf.</summary>
 internal sealed class ToolFolder(string path, Func<string, string?> variable) : IToolFolder
 {
     private const int Max = 10_000;

@@ -58,7 +58,7 @@ internal static class ImportWriter
             }
 
             errors = await ValidateAsync(context, folder, imported, sops);
-            // Last, so that a spec is never there without its files.
+            // Write the spec last, so that it never exists without the files that it references.
             PrivateFiles.Write(spec, WithNotes(imported, [.. errors.Select(WithoutValues)]));
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.LocalState)
@@ -161,16 +161,25 @@ internal static class ImportWriter
         );
     }
 
-    /// <summary>An import keeps an installer from the operator's own registry, and that image lacks a newly chosen filter.</summary>
+    /// <summary>
+    /// True if a validator node uses an installer that 'up' does not build. An import keeps the operator's own installer, which lacks a
+    /// newly chosen XDP filter.
+    /// </summary>
     private static bool NamesInstallerOfValidator(ImportedSpec imported) =>
         SpecReader.Read(GlobalOptions.DefaultFile, imported.Text).Spec is { } spec
         && ValidatorNodes.Find(spec).Any(node => !NodeImage.Select(spec, node).IsBuiltByUp);
 
-    /// <summary>An error may quote a secret of its patch, and cluster.yaml goes into git.</summary>
+    /// <summary>
+    /// Formats an error for the header of cluster.yaml. Errors in other files are reduced to the file name, because they may quote a secret
+    /// and cluster.yaml is committed to git.
+    /// </summary>
     private static string WithoutValues(Diagnostic error) =>
         error.File == GlobalOptions.DefaultFile ? $"{error}" : $"{error.File} has errors: 'slipway validate' shows them";
 
-    /// <summary>The errors of 'slipway validate' that are not a placeholder's. Without line numbers: the notes move the lines.</summary>
+    /// <summary>
+    /// Returns the errors that 'slipway validate' would report, except those caused by placeholders. Omits line numbers, because the header
+    /// notes shift the lines.
+    /// </summary>
     private static async Task<List<Diagnostic>> ValidateAsync(CommandContext context, string folder, ImportedSpec imported, Sops sops)
     {
         var input = new SpecInput
@@ -181,7 +190,7 @@ internal static class ImportWriter
             StateFolder = Path.Combine(folder, ".slipway"),
             Time = context.Environment.Time,
             Sops = sops,
-            // An import of plain files needs no key.
+            // Importing unencrypted files must not require a decryption key.
             SkipsEncryptedSecrets = true,
         };
         try

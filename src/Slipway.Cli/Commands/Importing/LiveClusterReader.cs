@@ -27,7 +27,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
     /// <summary>The client of each node that was observed, by the name in its observation.</summary>
     private readonly Dictionary<string, ITalosNode> _clients = [];
 
-    /// <exception cref="SlipwayException">No control plane shows its config.</exception>
+    /// <exception cref="SlipwayException">No control plane returned its machine config.</exception>
     public async Task<LiveCluster> ReadAsync(CancellationToken cancellationToken)
     {
         var first = await ObserveNamedAsync(cancellationToken);
@@ -107,7 +107,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             },
         ];
 
-    /// <summary>While Kubernetes is down, etcd still lists the control planes, even without a quorum.</summary>
+    /// <summary>Lists the control planes from etcd's members, which works while Kubernetes is down and even without a quorum.</summary>
     private async Task<List<NodeSpec>> ListMembersAsync(NodeObservation lead, CancellationToken cancellationToken)
     {
         try
@@ -145,7 +145,9 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         }
     }
 
-    /// <summary>The nodes of a context may all be workers or unreachable; its endpoints are control planes.</summary>
+    /// <summary>
+    /// Observes the context's nodes. If they are all workers or unreachable, also observes its endpoints, which are control planes.
+    /// </summary>
     private async Task<IReadOnlyList<(string Address, NodeObservation Seen)>> ObserveNamedAsync(CancellationToken cancellationToken)
     {
         var named = await ObserveAsync(known.Nodes, cancellationToken);
@@ -159,8 +161,8 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
     }
 
     /// <summary>
-    /// True for a node that answered at another port, through a tunnel, or by a name that an endpoint resolved. The spec needs its own
-    /// address, which Kubernetes knows.
+    /// True if the node was reached on another port, through a tunnel, or by a name that an endpoint resolved. The spec needs the node's
+    /// real address, which Kubernetes reports.
     /// </summary>
     private static bool HasBorrowedAddress((string Address, NodeObservation Seen) node) =>
         node.Seen.Config is not null

@@ -9,7 +9,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Cli.Commands.Installers;
 
-/// <summary>Prints the ways from a rented server to a blank Talos machine. Computed locally; contacts nothing.</summary>
+/// <summary>Prints scripts that boot a rented server into Talos maintenance mode. Needs no network access.</summary>
 internal sealed class BootScriptCommand : SlipwayCommand
 {
     private readonly Argument<string?> _machine = new("machine")
@@ -137,7 +137,8 @@ internal sealed class BootScriptCommand : SlipwayCommand
             throw TextFiles.Bad(_talos.Name, $"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
         }
 
-        // These arguments decide the names of links and where the fingerprint is shown. The others only tune the installed system.
+        // Keep only the arguments that determine link names and the console that shows the fingerprint. The others only tune the installed
+        // system.
         var arguments = (image?.KernelArguments ?? []).Where(argument => argument.Split('=')[0] is "net.ifnames" or "console").ToList();
         if (node is not null)
         {
@@ -186,7 +187,7 @@ internal sealed class BootScriptCommand : SlipwayCommand
         return BootNetwork.ForAddress(address, gateway, context.Get(_link) ?? BootNetwork.BootLink);
     }
 
-    /// <param name="Registration">A command that must have run once before iPXE loads the image; null when none is needed.</param>
-    /// <param name="Rescue">Null with Secure Boot.</param>
+    /// <param name="Registration">The command that registers the image, to run once before iPXE loads it; null if none is needed.</param>
+    /// <param name="Rescue">The script for the rescue system; null with Secure Boot.</param>
     internal sealed record Result(string Talos, string SchematicId, string? Registration, string Ipxe, string? Rescue);
 }

@@ -49,7 +49,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         CompletionSources = { FileCompletions.Source(".tar") },
     };
 
-    // Reading the version from the manifest would cost every command the start of a YAML parser.
+    // The version is a constant, because reading it from the manifest would load a YAML parser at the start of every command.
     private readonly Option<ImageReference?> _tag = ValueOption.Parsed(
         "--tag",
         Shape,
@@ -235,7 +235,7 @@ internal sealed class ExtensionPushCommand : SlipwayCommand
         return await pusher.PushAsync(path, reference, cancellationToken);
     }
 
-    /// <summary>Docker's file, then podman's (containers-auth.json(5)).</summary>
+    /// <summary>Finds the registry login in Docker's config file, then in Podman's (containers-auth.json(5)).</summary>
     private static RegistryCredential? FindLogin(CommandContext context, string registry)
     {
         var home = context.Environment.Variable("HOME") ?? "/";

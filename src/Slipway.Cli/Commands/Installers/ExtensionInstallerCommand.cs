@@ -152,7 +152,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
 
     private static bool IsUnofficial(string image) => !image.StartsWith("ghcr.io/siderolabs/", StringComparison.Ordinal);
 
-    /// <summary>Nodes with the same settings and the same delivery share one installer.</summary>
+    /// <summary>Lists the installers to build. Nodes with the same settings and delivery method share one installer.</summary>
     private async Task<List<InstallerRequest>> CollectAsync(
         CommandContext context,
         SpecInput input,
@@ -160,7 +160,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        // Whatever xdp.mode says: the mode and the installer can be set in either order.
+        // Ignore xdp.mode here, so that the mode and the installer can be set in either order.
         List<NodeSpec> usual = [.. spec.Nodes.Where(node => ValidatorNodes.Contains(node) || NodeImage.Select(spec, node).IsBuiltHere)];
         var nodes = ChosenNodes.Select(spec, usual, context.Get(_nodes) ?? []);
         if (nodes.Count == 0)
@@ -199,7 +199,10 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         return requests;
     }
 
-    /// <summary>The new installer gets only what the spec lists. 'up' compares it with the nodes, but only after it was built.</summary>
+    /// <summary>
+    /// Checks whether the new installer would lose anything from the current one, since it contains only what the spec lists. 'up' checks
+    /// this too, but only after the build.
+    /// </summary>
     private static void CheckFormerInstallers(CommandContext context, string file, ClusterSpec spec, IEnumerable<NodeSpec> nodes)
     {
         foreach (var same in nodes.GroupBy(node => NodeImage.Select(spec, node).Reference))
@@ -320,7 +323,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         )
         {
             context.Output.Note($"pushing {tagged}");
-            // With the digest, an installer that was built again is another one for 'up', and nodes get exactly this one.
+            // Pin the digest, so that 'up' detects a rebuilt installer as a change and nodes pull exactly this image.
             reference = $"{tagged}@{(await ExtensionPushCommand.PushAsync(context, file, tagged, cancellationToken)).Digest}";
         }
 
@@ -337,7 +340,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         );
     }
 
-    /// <returns>False when the operator has to name the installers.</returns>
+    /// <returns>False if the spec could not be edited, so the operator must add the installers to it.</returns>
     private static bool WriteSpec(CommandContext context, SpecInput input, IEnumerable<(InstallerRequest Request, InstallerName? Name)> all)
     {
         var changes = all.Where(pair => pair.Name is not null).ToList();

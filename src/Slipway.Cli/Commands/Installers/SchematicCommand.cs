@@ -38,7 +38,7 @@ internal sealed class SchematicCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Same result as in a run: an installer named in the user's own machine configs is kept.</summary>
+    /// <summary>Applies the same rule as a run: an installer named in the user's base configs is kept.</summary>
     private static ClusterSpec WithBaseInstallers(CommandContext context, LoadedSpec loaded)
     {
         var folder = loaded.Files;
@@ -66,7 +66,7 @@ internal sealed class SchematicCommand : SlipwayCommand
         };
     }
 
-    /// <summary>YAML that an image factory accepts; explanations are comments.</summary>
+    /// <summary>Formats the schematic as YAML that an image factory accepts, with explanations as comments.</summary>
     private static string Text(IEnumerable<NodeInstaller> same)
     {
         var first = same.First();

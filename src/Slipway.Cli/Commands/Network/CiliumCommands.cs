@@ -46,7 +46,7 @@ internal sealed class CiliumValuesCommand : SlipwayCommand
     internal sealed record ChartValues(ReleaseVersion Version, IReadOnlyList<ExplainedValue> Values);
 }
 
-/// <summary>Prints what helm makes of the chart and the values of the spec.</summary>
+/// <summary>Prints the manifests that Helm renders from the chart and the spec's values.</summary>
 internal sealed class CiliumRenderCommand : SlipwayCommand
 {
     private readonly Option<string?> _chart = new("--chart")
@@ -174,7 +174,7 @@ internal sealed class CiliumDiffCommand()
             : ExitCodes.ChangesPending;
     }
 
-    /// <param name="Status">helm's word for the live release, such as <c>deployed</c>; null when there is none.</param>
+    /// <param name="Status">The Helm status of the live release, such as <c>deployed</c>; null if there is no release.</param>
     /// <param name="Unknown">Why an object could not be compared; null when all were.</param>
     internal sealed record Differences(
         string? Status,
@@ -184,12 +184,12 @@ internal sealed class CiliumDiffCommand()
     );
 }
 
-/// <summary>Values in the spec may hold passwords and keys: they are masked unless asked for.</summary>
+/// <summary>The --show-secrets option. Without it, values from the spec are masked, because they may contain passwords and keys.</summary>
 internal static class RevealOption
 {
     public static Option<bool> Create() => new("--show-secrets") { Description = "show your own Helm values instead of masking them" };
 
-    /// <summary>Prints YAML that is itself the result, or the payload as a document.</summary>
+    /// <summary>Prints the YAML text in table format, or the payload as a structured document in other formats.</summary>
     public static void Print<T>(CommandContext context, bool reveal, string kind, T payload, Func<string> yaml)
     {
         var text = context.Settings.Format == OutputFormat.Table ? yaml() : context.Output.Render(Json.Document(kind, payload));

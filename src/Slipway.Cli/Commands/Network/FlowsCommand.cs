@@ -81,7 +81,7 @@ internal sealed class FlowsCommand : SlipwayCommand
         return gathered.Silent > 0 ? ExitCodes.Unreachable : ExitCodes.Ok;
     }
 
-    /// <summary>Ends by Ctrl-C only.</summary>
+    /// <summary>Prints new flows until Ctrl-C.</summary>
     private static async Task FollowAsync(
         CommandContext context,
         FlowSource source,

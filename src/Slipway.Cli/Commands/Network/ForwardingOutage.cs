@@ -9,8 +9,8 @@ internal sealed class ForwardingOutage(TimeProvider time)
     private static readonly TimeSpan s_warnAfter = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// kubectl reports that it forwards even if the pod refuses connections, and then exits at the first request. Therefore, only a
-    /// forwarding that lasts this long ends an outage.
+    /// The time that port forwarding must last to end an outage. kubectl reports success even if the pod refuses connections, and then
+    /// exits on the first request.
     /// </summary>
     private static readonly TimeSpan s_stableAfter = TimeSpan.FromMinutes(1);
 

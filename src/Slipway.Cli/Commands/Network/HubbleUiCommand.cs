@@ -12,7 +12,7 @@ using Slipway.Kubernetes;
 
 namespace Slipway.Cli.Commands.Network;
 
-/// <summary>Makes Hubble's pages reachable from this machine alone. They have no login.</summary>
+/// <summary>Forwards the Hubble UI to localhost only, because it has no authentication.</summary>
 internal sealed class HubbleUiCommand : SlipwayCommand
 {
     private const string KubectlVariable = "SLIPWAY_KUBECTL";
@@ -153,7 +153,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         }
         catch (OperationCanceledException)
         {
-            // CliWrap has its own token in it.
+            // Rethrow with the caller's token, because CliWrap's exception carries its own token.
             throw new OperationCanceledException(cancellationToken);
         }
         catch (Win32Exception error)

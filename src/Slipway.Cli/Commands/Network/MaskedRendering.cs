@@ -13,9 +13,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Cli.Commands.Network;
 
 /// <summary>
-/// Renders Cilium's chart, and masks all that comes from a value which may be secret. helm needs the real values, because a chart parses
-/// them and branches on them. A chart also encodes and hashes them, so a search of its output would miss some. The output is therefore
-/// compared with a reference that was rendered without these values.
+/// Renders Cilium's chart and masks everything derived from a value that may be secret. Helm needs the real values, because a chart parses
+/// them and branches on them. A chart also encodes and hashes values, so searching the output for them is not enough. Instead, the output
+/// is compared with a reference rendered without those values.
 /// </summary>
 internal sealed class MaskedRendering
 {
@@ -69,7 +69,7 @@ internal sealed class MaskedRendering
             secrets.Add($"{secret}");
             return secret.GetValueKind() == JsonValueKind.Number ? JsonValue.Create(1) : JsonValue.Create("masked");
         });
-        // A chart refuses a stand-in for a private key, or for one of a few allowed words.
+        // A chart may reject a placeholder, for example for a private key or an enum value. In that case, omit the secret values instead.
         var reference = await TryRenderAsync(standIns) ?? await TryRenderAsync(RemoveSecrets(real, masked)) ?? "";
         return string.Concat(Split(manifests).Select(new MaskedRendering(reference, secrets).Mask).Select(text => $"---\n{text}\n"));
 
@@ -89,7 +89,7 @@ internal sealed class MaskedRendering
     /// <summary>Returns the values without those that <paramref name="masked"/> hides.</summary>
     public static JsonObject RemoveSecrets(JsonObject real, JsonObject masked) => ReplaceSecrets(real, masked, _ => null)!.AsObject();
 
-    /// <param name="replace">Gives the stand-in of a secret, or null to leave the secret out.</param>
+    /// <param name="replace">Returns the placeholder for a secret, or null to omit the secret.</param>
     private static JsonNode? ReplaceSecrets(JsonNode? real, JsonNode? masked, Func<JsonNode, JsonNode?> replace) =>
         (real, masked) switch
         {
@@ -112,7 +112,9 @@ internal sealed class MaskedRendering
     private static IEnumerable<string> Split(string manifests) =>
         $"\n{manifests.ReplaceLineEndings("\n")}".Split(Separator).Select(text => text.TrimEnd('\n')).Where(text => text.Length > 0);
 
-    /// <summary>Writes a document that differs from the reference again, without comments, anchors and tags.</summary>
+    /// <summary>
+    /// Re-emits a document that differs from the reference with its secrets masked, and without comments, anchors and tags.
+    /// </summary>
     private string Mask(string document)
     {
         if (_documents.Contains(document))
@@ -164,7 +166,7 @@ internal sealed class MaskedRendering
             return false;
         }
 
-        // The reference says nothing about a field that it lacks, so the rule of all output decides.
+        // The reference cannot vouch for a field that it lacks, so apply the general masking rules for output.
         return field is { } value
             ? !_places.Contains(place) && value.Text(new YamlScalarNode(text) { Style = scalar.Style }) == text
             : SecretText.Mask(text) == text;
@@ -172,8 +174,12 @@ internal sealed class MaskedRendering
         static bool Has(string whole, string part) => whole.Contains(part, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Reads events and not a tree, because extraConfig makes Cilium's ConfigMap repeat keys.</summary>
-    /// <returns>Each event with the object's kind and the keys above it. The field is null for a key.</returns>
+    /// <summary>
+    /// Parses a document into YAML events. A tree would not work, because extraConfig can produce duplicate keys in Cilium's ConfigMap.
+    /// </summary>
+    /// <returns>
+    /// Each event with its path, which is the object's kind followed by the parent keys. The field is null for a mapping key.
+    /// </returns>
     private static List<(ParsingEvent Item, string Place, ShownField? Field)> Parse(string document)
     {
         var parser = new Parser(new StringReader($"{document}\n"));

@@ -7,7 +7,8 @@ using Spectre.Console;
 namespace Slipway.Cli.Commands.Network;
 
 /// <summary>
-/// Emergency exit for policies that drop too much: takes no lock, and needs neither the Talos API nor a disk to write to.
+/// The emergency switch to audit mode, for network policies that drop too much. It takes no lock, and needs neither the Talos API nor a
+/// writable disk.
 /// </summary>
 internal sealed class PolicyAuditCommand : SlipwayCommand
 {
@@ -34,7 +35,8 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.OpenInEmergency(context, input, [], out var isWhole);
-        // The spec may say audit already. One with errors does not tell where the firewall is, and must not block the way out.
+        // Evaluate the firewall as if policies were enforced, because the spec may already say audit. A spec with errors cannot show which
+        // nodes have the firewall, and must not block this command.
         var enforced = session.Spec with { Policies = session.Spec.Policies with { Enabled = true, Audit = false } };
         var unguarded = enforced.Nodes.Where(node => !TalosFirewall.IsOn(enforced, node)).ToList();
         var stopped = await AuditSwitch.RunAsync(

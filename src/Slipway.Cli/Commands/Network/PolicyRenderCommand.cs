@@ -39,7 +39,7 @@ internal sealed class PolicyRenderCommand()
         manifest.Content["spec"]?["description"]?.ToString()
         ?? $"{manifest.Id.Kind} for the policy of the Jupiter API pods. Created if it is missing, never deleted.";
 
-    /// <param name="Audit">True while packets are only reported.</param>
+    /// <param name="Audit">True in audit mode, where drops are only reported.</param>
     internal sealed record Rendering(bool Audit, IReadOnlyList<Policy> Policies);
 
     internal sealed record Policy(string Reason, JsonObject Manifest);

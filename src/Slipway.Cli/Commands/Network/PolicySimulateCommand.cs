@@ -16,7 +16,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Network;
 
-/// <summary>Shows who could reach what under the policies of the spec, before they are applied.</summary>
+/// <summary>Shows which connections the spec's network policies would allow, before they are applied.</summary>
 internal sealed class PolicySimulateCommand : SlipwayCommand
 {
     private readonly Option<string[]> _from = new("--from")
@@ -88,7 +88,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         var findings = VlanBypass.Check(spec, files.File).ToList();
         var firewalls = FinalFirewalls.Read(spec, files, findings);
         var bySeverity = findings.Distinct().ToLookup(finding => finding.Severity);
-        // A session has printed them already.
+        // With --live, opening the session has already printed these warnings.
         if (!isLive)
         {
             DiagnosticsView.Write(context.Output, [.. bySeverity[Severity.Warning]]);
@@ -223,7 +223,10 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         return added;
     }
 
-    /// <summary>No error: the user may not own these policies, and an agent keeps the last version of one that it could take.</summary>
+    /// <summary>
+    /// Warns about live policies that Cilium would reject. This is not an error, because the user may not own them, and an agent keeps the
+    /// last valid version of a policy.
+    /// </summary>
     private static void WarnOfRejected(CommandContext context, ClusterSpec spec, IEnumerable<Manifest> live)
     {
         var values = CiliumValues.For(spec);
@@ -276,7 +279,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     }
 
     /// <param name="Spec">The source of Slipway's own policies.</param>
-    /// <param name="Nodes">The spec with all known labels of the nodes, by which policies select them.</param>
+    /// <param name="Nodes">The spec with all known node labels added, because policies select nodes by label.</param>
     private sealed record Inputs(ClusterSpec Spec, ClusterSpec Nodes, SpecFolder Files, ForwardedPorts Forwarded)
     {
         /// <summary>The cluster's Cilium policies that Slipway does not own.</summary>
@@ -285,12 +288,12 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         public IReadOnlyList<Manifest> NetworkPolicies { get; init; } = [];
     }
 
-    /// <param name="Audit">True while the spec has Cilium only report what it would drop.</param>
+    /// <param name="Audit">True if the spec enables audit mode, where Cilium only reports what it would drop.</param>
     /// <param name="Cut">Control connections that the policies would drop.</param>
     internal sealed record Simulation(bool Audit, IReadOnlyList<string> Cut, IReadOnlyList<TrafficRow> Connections);
 }
 
-/// <summary>Reads who connects, or to whom, from the command line.</summary>
+/// <summary>Parses the source or destination of a connection from the command line.</summary>
 internal static class EndArgument
 {
     public const string Forms = "a node, an IP address, a DNS name, 'jupiter' (its API pods), or a pod as NAMESPACE/KEY=VALUE";

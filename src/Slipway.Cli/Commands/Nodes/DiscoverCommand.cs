@@ -117,11 +117,11 @@ internal sealed class DiscoverCommand : SlipwayCommand
             seen.Fingerprint
         );
 
-    /// <param name="Others">Addresses that answer on Talos' port, and are not in maintenance mode.</param>
-    /// <param name="Problems">By address, the error of each of these others that did not show itself as a configured machine.</param>
+    /// <param name="Others">Addresses that respond on the Talos API port but are not in maintenance mode.</param>
+    /// <param name="Problems">The error for each of those addresses that could not be identified as a configured machine.</param>
     internal sealed record Discovered(IReadOnlyList<Machine> Machines, IReadOnlyList<string> Others, Dictionary<string, string> Problems);
 
-    /// <param name="Node">Its name in the spec; null for a machine that the spec does not know.</param>
+    /// <param name="Node">The machine's node name in the spec; null if the spec does not contain it.</param>
     internal sealed record Machine(
         string Address,
         string? Node,

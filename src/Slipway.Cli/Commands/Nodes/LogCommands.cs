@@ -5,14 +5,14 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-/// <summary>Base of the commands that print what nodes have written, and go on with what they write.</summary>
+/// <summary>Base class of the commands that print recent node logs and can stream new entries.</summary>
 internal abstract class FollowCommand : SlipwayCommand
 {
     private const int Default = 100;
 
     private const int Max = 100_000;
 
-    /// <param name="what">Such as <c>lines</c>.</param>
+    /// <param name="what">The name of the entries for the help text, such as <c>lines</c>.</param>
     protected FollowCommand(string name, string description, string what)
         : base(name, description)
     {
@@ -32,7 +32,8 @@ internal abstract class FollowCommand : SlipwayCommand
         new("--follow") { Description = "keep streaming until Ctrl-C; -f means the same, unless a file name follows it" };
 
     /// <summary>
-    /// Reads <c>-f</c> after the command's name as <c>--follow</c>, as talosctl and kubectl do. Before a file it stays <c>--file</c>.
+    /// Rewrites <c>-f</c> after the command's name to <c>--follow</c>, as in talosctl and kubectl. If a file name follows, it still means
+    /// <c>--file</c>.
     /// </summary>
     public IReadOnlyList<string> ExpandFollow(IReadOnlyList<string> args, string folder)
     {
@@ -52,7 +53,7 @@ internal abstract class FollowCommand : SlipwayCommand
     }
 }
 
-/// <summary>This is the base of those that read from Talos.</summary>
+/// <summary>Base class of the log commands that read from the Talos API.</summary>
 internal abstract class LogCommand : FollowCommand
 {
     private readonly NodeChoice _nodes;
@@ -66,7 +67,7 @@ internal abstract class LogCommand : FollowCommand
         AddOptions([Tail, Follow, .. _talosconfig.All]);
     }
 
-    /// <param name="service">Null for the kernel.</param>
+    /// <param name="service">The Talos service, or null for the kernel log.</param>
     protected Task<int> PrintLogAsync(CommandContext context, string? service, CancellationToken cancellationToken) =>
         PrintAsync(
             context,
@@ -75,7 +76,7 @@ internal abstract class LogCommand : FollowCommand
             cancellationToken
         );
 
-    /// <param name="read">Gets the number of past lines, and whether new ones follow them.</param>
+    /// <param name="read">Reads a node's lines, given the number of past lines and whether to stream new ones.</param>
     protected async Task<int> PrintAsync<T>(
         CommandContext context,
         NodeLines<T> lines,
@@ -135,7 +136,7 @@ internal sealed class EventsCommand()
         "events"
     )
 {
-    /// <summary>A node sends its past at once, and does not say where that ends.</summary>
+    /// <summary>A pause this long ends the past events. A node sends them in one burst, without an end marker.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(1);
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -166,7 +167,7 @@ internal sealed class EventsCommand()
         for (var count = 0; count < most; count++)
         {
             var next = events.MoveNextAsync().AsTask();
-            // The first one takes a connection.
+            // The first event has no timeout, because it includes the time to connect.
             if (count > 0 && await Task.WhenAny(next, Task.Delay(s_silence, cancellationToken)) != next)
             {
                 await enough.CancelAsync();

@@ -147,6 +147,6 @@ internal sealed class NodeAddCommand : SlipwayCommand
     }
 
     /// <param name="File">The changed file; null when it was left as it is.</param>
-    /// <param name="Profiles">The key <c>profiles</c> with the profiles that were drafted for the nodes; null if there are none.</param>
+    /// <param name="Profiles">The YAML for the <c>profiles</c> key with the profiles drafted for the nodes; null if there are none.</param>
     internal sealed record Added(IReadOnlyList<string> Nodes, string? File, string Stanza, string? Profiles);
 }

@@ -51,7 +51,7 @@ internal sealed class NodeChoice
     /// <summary>For commands that are read-only or disruptive, depending on their arguments.</summary>
     public static NodeChoice Either(Command command) => new(command, NamedOrAll, mustName: false, hasAll: true);
 
-    /// <summary>For commands that wipe nodes, and so have no <c>--all</c>. Read it with <see cref="SelectNames"/>.</summary>
+    /// <summary>For commands that wipe nodes and therefore have no <c>--all</c>. Read the result with <see cref="SelectNames"/>.</summary>
     public static NodeChoice Some(Command command, string description) => new(command, description, mustName: true, hasAll: false);
 
     /// <summary>For commands that wipe one node. Read it with <see cref="SelectName"/>.</summary>
@@ -77,7 +77,7 @@ internal sealed class NodeChoice
     public string[] ListArguments(CommandContext context) =>
         [.. (context.Parsed.GetResult(_nodes)?.Tokens ?? []).Select(token => token.Value)];
 
-    /// <exception cref="BadInputException">No node is named, or one that the spec does not have.</exception>
+    /// <exception cref="BadInputException">No node is named, or a named node is not in the spec.</exception>
     public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSession session, bool mustName = false) =>
         Select(context, session.Spec, mustName);
 
@@ -116,7 +116,9 @@ internal sealed class NodeChoice
         _acceptsValidators ? ValidatorNames.ToNode(spec, ReadWords(context), "node") : ChosenNodes.ToName(spec, ReadWords(context), "node");
 
     /// <summary>For commands that need only the Talos API: opens the nodes of the spec, or those of a talosconfig.</summary>
-    /// <param name="mayShowConfigs">False if no response can quote a machine config, which saves rendering them for redaction.</param>
+    /// <param name="mayShowConfigs">
+    /// False if no response can quote a machine config. This skips rendering the configs for redaction.
+    /// </param>
     public async Task<OpenedNodes> OpenAsync(
         CommandContext context,
         TalosconfigOptions talosconfig,
@@ -161,7 +163,7 @@ internal sealed class NodeChoice
     }
 }
 
-/// <param name="Owner">Closes the fleet.</param>
+/// <param name="Owner">The object that owns the fleet and closes it when disposed.</param>
 internal sealed record OpenedNodes(ITalosFleet Fleet, IReadOnlyList<NodeSpec> Nodes, IAsyncDisposable Owner) : IAsyncDisposable
 {
     public ValueTask DisposeAsync() => Owner.DisposeAsync();

@@ -6,21 +6,23 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Commands.Nodes;
 
 /// <summary>
-/// Prints what several nodes write, each line with the name of its node. A node that fails keeps no other from being read.
+/// Prints lines from several nodes, each prefixed with its node's name. A failure on one node does not affect the others.
 /// </summary>
-/// <param name="kind">Kind of the JSON documents, one a line.</param>
+/// <param name="kind">The kind of the JSON documents, which are printed one per line.</param>
 internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, string> text)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>Lines that a node may be ahead of what is printed.</summary>
+    /// <summary>The maximum number of unprinted lines buffered per node.</summary>
     private const int MaxWaiting = 1_000;
 
     private readonly Lock _gate = new();
 
     private int _width;
 
-    /// <summary>Kubernetes refuses to give a log while its pod is replaced or its node reboots, so these errors pass too.</summary>
+    /// <summary>
+    /// True to also retry Kubernetes errors, because a pod's log is unavailable while the pod is replaced or its node reboots.
+    /// </summary>
     public bool FollowsPods { get; init; }
 
     /// <param name="read">Reads the node's current lines.</param>
@@ -76,8 +78,10 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
         }
     }
 
-    /// <summary>Prints lines as they come, until Ctrl-C. A node that goes away is followed again when it is back.</summary>
-    /// <param name="read">Gets true until a line of the node was printed, so that a failed connection loses no past lines.</param>
+    /// <summary>Streams lines until Ctrl-C. Reconnects to a node that becomes unreachable.</summary>
+    /// <param name="read">
+    /// Reads a node's lines. Its flag requests past lines, and stays true until a line is printed, so that a failed connection loses none.
+    /// </param>
     public async Task FollowAsync(
         IReadOnlyList<NodeSpec> nodes,
         Func<NodeSpec, bool, CancellationToken, IAsyncEnumerable<T>> read,

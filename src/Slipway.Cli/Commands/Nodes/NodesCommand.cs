@@ -55,7 +55,7 @@ internal sealed class NodesCommand : SlipwayCommand
             new("FILTER", node => node.Filter) { IsDetail = true },
             new("BOOT", node => node.Schematic is { } id ? $"{node.Boot} {id[..Math.Min(8, id.Length)]}" : node.Boot) { IsDetail = true },
         ];
-        // A column that says nothing of any node takes room.
+        // Omit columns that are empty for every node, to save space.
         var told = columns.Where(column => nodes.Any(node => column.Text(node) is not null));
         console.Table(nodes, [.. told.Select(column => column with { Tint = Tint })]);
 

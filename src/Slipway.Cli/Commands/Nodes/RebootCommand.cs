@@ -24,7 +24,7 @@ internal sealed class RebootCommand : OperationCommand
         )
     {
         _nodes = NodeChoice.Disturbing(this);
-        // The names in 'talosctl reboot'.
+        // These aliases match 'talosctl reboot'.
         _mode.Option.Aliases.Add("--mode");
         _mode.Option.Aliases.Add("-m");
         AddOptions([.. _drain.All, _windows.Option, _mode.Option, .. _check.Program.All]);

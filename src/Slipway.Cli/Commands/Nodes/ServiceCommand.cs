@@ -91,7 +91,7 @@ internal sealed class ServiceCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        // The operator has named nodes and service: there is nothing more to approve.
+        // No approval is needed, because the operator has explicitly named the nodes and the service.
         var operations = session.Operations(context) with { Approver = new YesApprover() };
         var done = (await ServiceOrder.RunAsync(operations, nodes, command, service, cancellationToken)).ToList();
         context.Output.Write("ServiceAnswers", new Answers(done), console =>

@@ -3,14 +3,14 @@ using Order = Slipway.Core.Ports.ServiceCommand;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-/// <summary>The arguments of 'talosctl service', such as <c>kubelet restart</c>, in front of the names of nodes.</summary>
-/// <param name="Count">How many arguments they are.</param>
+/// <summary>The talosctl-style arguments, such as <c>kubelet restart</c>, that precede the node names in 'slipway service'.</summary>
+/// <param name="Count">The number of arguments consumed.</param>
 internal sealed record ServiceWords(int Count, string? Service = null, Order? Action = null)
 {
     private static readonly string[] s_services =
         "apid auditd containerd cri dashboard etcd kubelet machined registryd syslogd trustd udevd".Split(' ');
 
-    /// <param name="nodes">A node that is named like a service stays a node, unless an action follows.</param>
+    /// <param name="nodes">The known nodes. A word that names both a node and a service means the node, unless an action follows.</param>
     public static ServiceWords Read(string[] arguments, IEnumerable<NodeSpec> nodes) =>
         arguments switch
         {

@@ -86,7 +86,7 @@ internal sealed class EtcdStatusCommand : SlipwayCommand
 
     private static string Size(long? bytes) => bytes is { } size ? Sizes.Text(size) : "-";
 
-    /// <param name="HasQuorum">False also when it is unknown; <paramref name="Quorum"/> tells the two apart.</param>
+    /// <param name="HasQuorum">False if the quorum is lost or unknown; <paramref name="Quorum"/> distinguishes the two.</param>
     internal sealed record Result(
         bool HasQuorum,
         int MayFail,
@@ -135,7 +135,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         string[] typed = context.Get(_node) is { } chosen ? [chosen] : [];
         await using var session = await _talosconfig.OpenSessionAsync(context, typed, cancellationToken, EtcdStatusCommand.OpenSpecAsync);
         var named = typed.Length > 0 ? ChosenNodes.SelectOne(session.Spec, typed) : null;
-        // Only the other control planes can tell that a named one is no longer a member.
+        // Query all control planes, because only the others can report that the named node is no longer a member.
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
         var restore = new RestoreFile(session.Folder).Read(session.Time.GetUtcNow());
         if (named is null && health.FindSnapshotConflict(restore) is { } refusal)

@@ -98,7 +98,9 @@ internal sealed class RollbackCommand : OperationCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Under every policy: the operator may have switched the daemon off because of one of its runs.</summary>
+    /// <summary>
+    /// Fetches the daemon's runs regardless of the repair policy, because the operator may have disabled repairs after a bad run.
+    /// </summary>
     private static async Task FetchDaemonRunsAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken)
     {
         try
@@ -113,7 +115,7 @@ internal sealed class RollbackCommand : OperationCommand
         }
         catch (SlipwayException error)
         {
-            // The rollback may be what brings the API back.
+            // Continue without these runs, because the rollback may be what restores the Kubernetes API.
             if (session.Spec.Daemon.Policy != DaemonPolicy.Observe)
             {
                 context.Output.Warn($"the daemon's newest runs may be missing: {error.Message}");

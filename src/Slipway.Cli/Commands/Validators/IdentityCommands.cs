@@ -68,7 +68,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
             );
         }
 
-        // The switch asks the machine whether it is really off, and needs its address for that.
+        // The switch verifies that the machine is really off, so the spec must provide the addresses of all the validator's nodes.
         if (context.Get(_switchedOff) && validator.Nodes.Except(session.Spec.Nodes.Select(node => node.Name)).Any())
         {
             SpecFolder.ThrowIfErrors(unread);

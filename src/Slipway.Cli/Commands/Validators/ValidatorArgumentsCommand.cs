@@ -8,7 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Validators;
 
-/// <summary>Prints the command line with which a node of the spec starts its client.</summary>
+/// <summary>Prints the command line that starts the validator client on a node of the spec.</summary>
 internal sealed class ValidatorArgumentsCommand : SlipwayCommand
 {
     private readonly Argument<string[]> _names = new("name")

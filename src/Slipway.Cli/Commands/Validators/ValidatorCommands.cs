@@ -69,7 +69,7 @@ internal sealed class ValidatorRestartCommand : OperationCommand
     {
         List<Diagnostic> unread = [];
         await using var session = await ClusterSession.OpenForRescueAsync(context, unread, cancellationToken);
-        // A restart must know every spare and every maintenance window.
+        // A restart needs the complete spec, including every spare and maintenance window.
         SpecFolder.ThrowIfErrors(unread);
         var drain = session.Options.Drain with { RestartWindow = _restartWindow.Read(context) };
         session.Options = _windows.Into(session.Options with { Drain = drain }, context);

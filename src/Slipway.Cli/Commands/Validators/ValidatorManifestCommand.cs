@@ -99,7 +99,7 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         var keys = ValidatorManifest.KeysOf(node);
         var command = $"kubectl create secret generic {keys} -n {validators} --from-file=identity.json";
         var objects = ValidatorManifest.Create(spec, node, request).Select(manifest => manifest.Content).ToList();
-        // The manifest may go into git, so it names no path of this computer.
+        // The manifest may be committed to git, so it must not contain local paths.
         var inComment = new CommandPrinter { Kubeconfig = "KUBECONFIG" }.Complete(command);
         string[] comments =
         [
@@ -111,7 +111,7 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         context.Output.Text("ValidatorManifest", new Rendering(node.Name, keys, objects), () => ManifestText.Write(comments.Zip(objects)));
         if (context.Parsed.GetResult(_memory) is null or { Implicit: true })
         {
-            // This command asks no machine.
+            // This command contacts no machine, so it cannot know the actual memory size.
             context.Output.Hint(
                 $"the validator's memory is limited to {request.Memory}, which suits a machine with 256 GB; on any other machine, set "
                     + "--memory to 90 % of its memory"
@@ -127,7 +127,9 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>The last value of a name wins, as in a shell. Errors do not repeat a value: it may be a password.</summary>
+    /// <summary>
+    /// Parses NAME=VALUE pairs; the last value of a name wins, as in a shell. Errors never quote a value, because it may be a password.
+    /// </summary>
     private static Dictionary<string, string> Variables(string[] texts)
     {
         var variables = new Dictionary<string, string>();

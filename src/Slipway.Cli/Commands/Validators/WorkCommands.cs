@@ -11,7 +11,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Validators;
 
-/// <summary>This is the base of the commands that stop a validator, work on its disks and start it. They need no machine configs.</summary>
+/// <summary>Base class of the commands that stop a validator, work on its disks or start it. They need no machine configs.</summary>
 internal abstract class WorkCommand(string name, string description) : OperationCommand(name, description)
 {
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -146,7 +146,7 @@ internal sealed class ValidatorRunCommand : WorkCommand
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        // Without the two dashes, Slipway would take the program's -o or --yes for its own.
+        // Require '--', or Slipway would consume options such as -o or --yes that are meant for the program.
         var after = context.Parsed.Tokens.SkipWhile(token => token.Value != "--").Skip(1).Select(token => token.Value);
         if (!after.SequenceEqual(context.Get(_command)!))
         {

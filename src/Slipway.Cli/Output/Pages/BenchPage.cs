@@ -68,7 +68,7 @@ internal static class BenchPage
         );
     }
 
-    /// <summary>From 0 up, so that a small change looks small.</summary>
+    /// <summary>Plots the values. The axis starts at 0, so that a small change looks small.</summary>
     private static string Plot(BenchFigure figure, IReadOnlyList<double> values)
     {
         if (values.Count == 0)

@@ -6,7 +6,7 @@ using static Slipway.Cli.Output.Pages.HtmlPage;
 
 namespace Slipway.Cli.Output.Pages;
 
-/// <summary>The result of 'verify' as one web page: it needs no other file, follows the reader's light or dark theme, and prints.</summary>
+/// <summary>Renders the result of 'verify' as a self-contained, printable web page that follows the reader's light or dark theme.</summary>
 internal static class EvidencePage
 {
     private const string Style = """
@@ -101,7 +101,7 @@ internal static class EvidencePage
     private static string Total(string kind, string word, int count) =>
         string.Create(CultureInfo.InvariantCulture, $"""<div class="{kind}{(count == 0 ? " zero" : "")}"><b>{count}</b>{word}</div>""");
 
-    /// <summary>Lists criteria at the top of the page: many readers go no further.</summary>
+    /// <summary>Lists criteria at the top of the page, because many readers stop there.</summary>
     private static string List(string kind, string title, IReadOnlyList<EvidenceLine> lines)
     {
         var items = string.Concat(lines.Select(line => $"<li><a href=\"#{Text(line.Id)}\">{Text(line.Asked)}</a></li>"));
@@ -134,7 +134,7 @@ internal static class EvidencePage
         page.Append("</article>\n");
     }
 
-    /// <param name="isOther">True for nodes that did not decide the line.</param>
+    /// <param name="isOther">True if this proof's outcome differs from the criterion's overall outcome.</param>
     private static void Append(StringBuilder page, Proof proof, bool isOther)
     {
         var nodes = proof.Nodes.Count > 0 ? $"""<span class="nodes">{Text(EvidenceView.Names(proof.Nodes))}</span> """ : "";

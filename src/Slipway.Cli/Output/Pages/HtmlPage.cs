@@ -42,6 +42,6 @@ internal static class HtmlPage
 
             """;
 
-    /// <summary>Answers of a cluster are somebody else's text: no markup, and nothing that a browser would obey.</summary>
+    /// <summary>Escapes HTML and control characters, because text from a cluster is untrusted.</summary>
     public static string Text(string text) => WebUtility.HtmlEncode(PlainText.Escape(text));
 }

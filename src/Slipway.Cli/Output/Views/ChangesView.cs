@@ -17,7 +17,7 @@ internal static class ChangesView
                 (null, null) => "",
                 (null, { } after) => $" = {after}",
                 ({ } before, null) => $" = {before}",
-                // The value is a secret, so both sides look the same.
+                // The value is a masked secret, so before and after would look the same.
                 ({ } before, { } after) when after == $"{before} (changed)" => $" = {after}",
                 var (before, after) => $" = {before} -> {after}",
             };

@@ -4,12 +4,12 @@ using Slipway.Core.Verdicts;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>A part of a cluster in a few words, as 'status' and the status page show it.</summary>
-/// <param name="Phase">The phase that plans and checks it.</param>
-/// <param name="IsPresent">Null when it was not seen.</param>
+/// <summary>A short summary of one cluster component, as shown by 'status' and the status page.</summary>
+/// <param name="Phase">The phase that plans and checks the component.</param>
+/// <param name="IsPresent">Whether the component is present; null if it could not be observed.</param>
 internal sealed record ClusterPart(string Name, string Phase, string Text, bool? IsPresent)
 {
-    /// <summary>The name for a heading, which has more room than a label of 'status'.</summary>
+    /// <summary>The name for headings, which have more room than the labels of 'status'.</summary>
     public string LongName
     {
         get => field ?? Name;

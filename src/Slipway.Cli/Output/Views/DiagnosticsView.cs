@@ -10,7 +10,7 @@ internal static class DiagnosticsView
     /// <summary>Maximum number of findings, so that the first ones stay on the screen.</summary>
     private const int Max = 50;
 
-    /// <summary>An error that does not stop this command is a warning to it.</summary>
+    /// <summary>Downgrades errors to warnings, for a command that works despite them.</summary>
     public static IReadOnlyList<Diagnostic> AsWarnings(IEnumerable<Diagnostic> findings) =>
         [.. findings.Select(finding => finding with { Severity = Severity.Warning })];
 
@@ -22,7 +22,7 @@ internal static class DiagnosticsView
     }
 
     /// <summary>Prints the findings if they are only warnings.</summary>
-    /// <exception cref="BadInputException">With all findings, if one is an error.</exception>
+    /// <exception cref="BadInputException">A finding is an error. The exception contains all findings.</exception>
     public static void WriteOrThrow(CliOutput output, IReadOnlyList<Diagnostic> findings)
     {
         SpecFolder.ThrowIfErrors(findings);

@@ -8,16 +8,16 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints the result of 'doctor': one line per check, with the reason and fix below each problem.</summary>
 internal static class DoctorView
 {
-    /// <summary>Names of nodes with the same answers that are printed; the others are counted.</summary>
+    /// <summary>The maximum number of node names printed for a group with identical results. The rest are counted.</summary>
     private const int NamedNodes = 5;
 
-    /// <summary>Where a check's text begins, after its outcome.</summary>
+    /// <summary>The column at which a check's text starts, after its outcome.</summary>
     private const int Column = 7;
 
-    /// <summary>When more answers than these are fine, the first is an example for all.</summary>
+    /// <summary>If a check passes with more distinct values than this, only the first is printed, as an example.</summary>
     private const int FineAnswers = 3;
 
-    /// <summary>Equal lines of several nodes are printed once, with the nodes' names.</summary>
+    /// <summary>Prints the report. Lines that are identical on several nodes are printed once, with the nodes' names.</summary>
     /// <param name="brief">Prints only problems.</param>
     public static void Write(IAnsiConsole console, DoctorReport report, bool brief)
     {
@@ -37,7 +37,7 @@ internal static class DoctorView
 
         var subject = report.Nodes is [var only] ? only.Node : $"{report.Nodes.Count} nodes";
         var causes = report.Findings.Where(finding => !HasLine(finding, report)).ToList();
-        // A check that could not be made proves nothing, and neither does one that does not apply.
+        // Checks that could not run or do not apply are no evidence that all is well.
         if (brief && causes.Count == 0 && report is { Passed: > 0, Warnings: 0, Failed: 0, Unknown: 0 })
         {
             var checks = report.Passed == 1 ? "1 check" : $"{report.Passed} checks";
@@ -51,7 +51,7 @@ internal static class DoctorView
         VerdictView.Write(console, causes);
     }
 
-    /// <summary>These findings are each a line of a check, which stands above with its reason and its fix.</summary>
+    /// <summary>Whether the finding already appears above as a check line with its reason and fix.</summary>
     private static bool HasLine(ClusterFinding finding, DoctorReport report) =>
         finding.Kind switch
         {
@@ -107,7 +107,7 @@ internal static class DoctorView
             console.WriteLine();
         }
 
-        // Nobody is told why a check matters that has no problem, so lines that differ in that are equal.
+        // The explanation is printed only for checks with a problem, so clear it to group lines that differ only there.
         CheckLine Printed(CheckLine line) =>
             line.Outcome switch
             {

@@ -11,10 +11,12 @@ internal static class EvidenceView
 
     private const string NextLabel = "next: ";
 
-    /// <summary>Where the criterion's text begins, after its outcome.</summary>
+    /// <summary>The column at which a criterion's text starts, after its outcome.</summary>
     private const int Column = 7;
 
-    /// <summary>The rest of 24 rows beside headline, eight criteria, blank lines, the marks of a simulation and the prompt.</summary>
+    /// <summary>
+    /// The rows left on a 24-row screen after the headline, eight criteria, blank lines, simulation notices and the prompt.
+    /// </summary>
     private const int BriefRows = 9;
 
     private static readonly string s_indent = new(' ', 9);
@@ -44,7 +46,7 @@ internal static class EvidenceView
         WriteEnd(console, report);
     }
 
-    /// <summary>Prints the headline and the report's end on one screen of 80 by 24.</summary>
+    /// <summary>Prints the headline and the report's summary so that they fit on one 80x24 screen.</summary>
     public static void WriteBriefly(IAnsiConsole console, EvidenceReport report)
     {
         if (report.Obstacle is null)
@@ -55,8 +57,10 @@ internal static class EvidenceView
         WriteEnd(console, report, BriefRows);
     }
 
-    /// <summary>Prints the eight criteria of success, and then the criteria that decide the exit code.</summary>
-    /// <param name="room">Rows for the latter. Their evidence is left out first, from the last one up.</param>
+    /// <summary>Prints the eight success criteria, and then the failed or unknown criteria that determine the exit code.</summary>
+    /// <param name="room">
+    /// The rows available for the failed or unknown criteria. If space runs out, their evidence is omitted first, starting from the last.
+    /// </param>
     public static void WriteEnd(IAnsiConsole console, EvidenceReport report, int room = int.MaxValue)
     {
         var (worst, label, color) = report.Failed > 0 ? (EvidenceOutcome.Failed, "✗  ", "red") : (EvidenceOutcome.Unknown, "?  ", "yellow");
@@ -109,20 +113,20 @@ internal static class EvidenceView
             _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),
         };
 
-    /// <summary><c>w1, w2</c>, or empty for what is said of the cluster.</summary>
+    /// <summary>Formats node names as <c>w1, w2</c>. Returns an empty string for evidence about the whole cluster.</summary>
     public static string Names(IReadOnlyList<string> nodes) => ShortList.Names(nodes, NamedNodes);
 
     public static string Totals(EvidenceReport report) =>
         $"{report.Proven - report.Configured} {Passed(report)}, {report.Configured} configured, {report.Failed} failed, "
         + $"{report.Unknown} unknown, {report.Skipped} skipped, {report.NotApplicable - report.Skipped} not applicable here";
 
-    /// <summary>A simulation proves nothing.</summary>
+    /// <summary>Returns the word for a passed criterion. Simulated results are never called "proven".</summary>
     public static string Passed(EvidenceReport report) => report.Simulated ? "passed in simulation" : "proven";
 
     public static IEnumerable<EvidenceLine> NotMeasured(EvidenceReport report) =>
         report.Lines.IntersectBy(report.NotMeasured, line => line.Id);
 
-    /// <summary>Gives a proof's value, with a note if it is weaker than its line.</summary>
+    /// <summary>Returns a proof's value, marked "only configured" if the criterion as a whole has stronger evidence.</summary>
     public static string Describe(Proof proof, EvidenceLine line) =>
         proof.Configured && !line.Configured ? $"only configured: {proof.Value}" : proof.Value;
 
@@ -138,7 +142,9 @@ internal static class EvidenceView
 
     private static string DescribeIdleFilter(EvidenceReport report) => $"{(report.IsFilterOff ? "off" : "observing")}: no flood is dropped";
 
-    /// <summary>Says how the XDP filter protects. The row of its success criterion reports a filter that does not.</summary>
+    /// <summary>
+    /// Describes the XDP filters that are proven to protect their nodes. The others are reported in the success criterion's row.
+    /// </summary>
     private static IEnumerable<string> DescribeFilters(EvidenceReport report) =>
         from proof in report.FilterProofs
         where proof.Outcome == EvidenceOutcome.Proven
@@ -152,7 +158,7 @@ internal static class EvidenceView
         return [.. completed.SelectMany(text => Narrow.Wrap(text, Indent.Length, console.GetWidth())).Select(row => Indent + row)];
     }
 
-    /// <summary>Counts screen rows. The terminal breaks a command that is longer than a row.</summary>
+    /// <summary>Counts screen rows, including those that the terminal adds when it wraps a long command.</summary>
     private static int CountRows(IAnsiConsole console, List<string> rows) => rows.Sum(row => 1 + ((row.Length - 1) / console.GetWidth()));
 
     private static void WriteSuccess(IAnsiConsole console, EvidenceReport report, bool showsNextSteps)

@@ -32,7 +32,7 @@ internal static class FindingsView
         : plan.Leftovers.Count > 0 ? "No changes. Leftovers that are not in the spec are not removed."
         : "No changes. The cluster matches the spec.";
 
-    /// <summary>Call this first: all other output may follow from an outdated spec.</summary>
+    /// <summary>Prints the notice about an outdated spec. Call this first, because an outdated spec may explain all other output.</summary>
     public static void WriteSpecNotice(IAnsiConsole console, Plan plan)
     {
         if (plan.SpecNotice is { } notice)

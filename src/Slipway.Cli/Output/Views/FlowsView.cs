@@ -6,14 +6,14 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints refused packets: first those that audit mode let pass.</summary>
+/// <summary>Prints dropped packets, starting with those that passed only because of audit mode.</summary>
 internal static class FlowsView
 {
     private const int MaxRows = 50;
     private const int MaxAddresses = 3;
 
-    /// <param name="covered">The span that the flows cover, which may be less than was asked for.</param>
-    /// <param name="nodes">Nodes that answered.</param>
+    /// <param name="covered">The time span that the flows cover, which may be shorter than requested.</param>
+    /// <param name="nodes">The number of nodes that responded.</param>
     public static void Write(IAnsiConsole console, FlowSummary summary, TimeSpan covered, int nodes)
     {
         Write(console, summary.WouldDrop, "passed in audit mode, and would be dropped if policies were enforced");
@@ -41,7 +41,7 @@ internal static class FlowsView
         }
     }
 
-    /// <summary>Says how much the rows are worth.</summary>
+    /// <summary>Prints how complete the results are: the covered time span, the nodes and the discarded events.</summary>
     public static void WriteCoverage(IAnsiConsole console, GatheredFlows gathered, TimeSpan asked)
     {
         if (gathered.Coverage is { Count: > 0 } nodes)
@@ -62,7 +62,7 @@ internal static class FlowsView
         }
     }
 
-    /// <summary>One line, for packets as they come.</summary>
+    /// <summary>Prints one flow on a single line, for --follow.</summary>
     public static void Write(IAnsiConsole console, FlowRow row)
     {
         var time = row.Last.ToString("HH:mm:ss'Z'", CultureInfo.InvariantCulture);

@@ -39,7 +39,7 @@ internal static class PlanView
             var targets = Runs(phase.Select(action => details ? action : WithoutMoves(action)), action =>
                 $"{action.TargetKind} {action.Target}"
             );
-            // Nodes that get the same changes one after the other are shown together.
+            // Consecutive nodes with the same changes are shown together.
             foreach (var alike in Runs(targets, Outline))
             {
                 console.Markup("  ");
@@ -71,7 +71,9 @@ internal static class PlanView
         }
     }
 
-    /// <summary>Prints what an operator must still see at the prompt: the warnings and other findings, and the losses.</summary>
+    /// <summary>
+    /// Prints the part of the plan that must stay visible at the approval prompt: warnings, other findings and data losses.
+    /// </summary>
     public static void WriteEnd(IAnsiConsole console, Plan plan, string? unchanged)
     {
         FindingsView.Write(console, plan);
@@ -84,7 +86,10 @@ internal static class PlanView
         WriteLosses(console, plan);
     }
 
-    /// <summary>An overwritten install disk is named only among the losses. One that has Talos is named only in its consequence.</summary>
+    /// <summary>
+    /// Removes duplicate mentions of the install disk. An overwritten disk appears only under the data losses, and a disk that already has
+    /// Talos only under the consequences.
+    /// </summary>
     private static PlannedAction NameInstallDiskOnce(PlannedAction action)
     {
         if (action.DiskText is not { } text)
@@ -105,7 +110,7 @@ internal static class PlanView
         static bool IsNotNamedElsewhere(PlannedDisk disk) => disk.Lost is null && (!disk.GetsTalos || disk.Volume is not null);
     }
 
-    /// <summary>Comes last, so that it is on the screen when the question is asked.</summary>
+    /// <summary>Prints the data that the plan destroys. This comes last, so that it is on the screen at the approval prompt.</summary>
     private static void WriteLosses(IAnsiConsole console, Plan plan)
     {
         var targets = plan.Actions.Where(action => action.DestroysData).GroupBy(action => action.Target).ToList();
@@ -156,7 +161,7 @@ internal static class PlanView
             .Actions.Where(action => action is { Cost: ActionCost.Upgrade, Downgrade: not null })
             .DistinctBy(action => action.Target)
             .Count();
-        // No installer runs on a machine that has Talos already.
+        // An install does not always overwrite a disk, because no installer runs on a machine that already has Talos.
         var overwrites = plan.Actions.Any(action =>
             action.Cost == ActionCost.Install && (action.Disks is null or [] || action.Disks.Any(disk => disk.Lost is not null))
         );
@@ -228,7 +233,7 @@ internal static class PlanView
 
     private static string Tag(string image) => image.Split('@')[0].Split(':')[^1];
 
-    /// <summary>Equal for targets whose actions differ in nothing but values of settings.</summary>
+    /// <summary>Returns a key that is equal for targets whose actions differ only in the values of settings.</summary>
     private static string Outline(List<PlannedAction> target) =>
         string.Join(
             '\n',
@@ -242,15 +247,15 @@ internal static class PlanView
             )
         );
 
-    /// <summary>Equal for targets whose actions differ in nothing.</summary>
+    /// <summary>Returns a key that is equal for targets with identical actions.</summary>
     private static string Fingerprint(List<PlannedAction> target) =>
         string.Join('\n', target.SelectMany(action => action.Changes).Select(Values).Prepend(Outline(target)));
 
     private static string Values(ConfigChange change) => change.IsMoved ? "" : $"{change.Before} -> {change.After}";
 
     /// <summary>
-    /// Splits each change into its settings that really change, and a rest that only moves. A mistake in the network cuts the node off, so
-    /// such a change stays whole, as does one with a note.
+    /// Splits each change into the settings that really change and those that only move to another document. Network changes stay whole,
+    /// because a mistake there makes the node unreachable; so do changes with a note.
     /// </summary>
     private static PlannedAction WithoutMoves(PlannedAction action) =>
         action with
@@ -301,7 +306,7 @@ internal static class PlanView
         }
     }
 
-    /// <summary>One change when it is the same for all nodes, else one for each value with the names of its nodes.</summary>
+    /// <summary>Returns one change if it is the same on all nodes; otherwise one change per value, labeled with its nodes.</summary>
     private static IEnumerable<ConfigChange> Merge(IReadOnlyList<(string Node, ConfigChange Change)> changes) =>
         changes.GroupBy(pair => Values(pair.Change)).ToList() is { Count: > 1 } values
             ? values.Select(same =>
@@ -315,9 +320,9 @@ internal static class PlanView
     private static ConfigChange Shorten(ConfigChange change) =>
         change switch
         {
-            // A rule of the firewall names every node; the consequences say in words whom all rules let in.
+            // Omit a firewall rule's value, which lists every node. The consequences summarize which sources the rules allow.
             { Path: "", DocumentKind: "NetworkRuleConfig", DocumentName: not null } => change with { Before = null, After = null },
-            // Of an archive only its digest is noted.
+            // Only the digest of a previous archive is recorded, so show a description instead.
             { Document: "image", Path: "installer", Before: { } digest } when digest.StartsWith("sha256:", StringComparison.Ordinal) =>
                 change with
                 {

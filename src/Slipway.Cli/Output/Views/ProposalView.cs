@@ -11,7 +11,7 @@ namespace Slipway.Cli.Output.Views;
 internal static class ProposalView
 {
     /// <summary>Prints the proposal on standard error, because the result of the command is the report of the run.</summary>
-    /// <param name="error">The error that the command is expected to end with. Warnings that it repeats are held back.</param>
+    /// <param name="error">The error that the command is expected to fail with. Warnings that it repeats are held back.</param>
     public static void WriteBeforeRun(CliOutput output, Proposal proposal, SlipwayException? error)
     {
         WriteNotes(output, proposal);
@@ -19,7 +19,7 @@ internal static class ProposalView
     }
 
     /// <summary>Prints the plan as the result of the command.</summary>
-    /// <param name="error">The error that the command ends with. Warnings that it repeats are held back.</param>
+    /// <param name="error">The error that the command fails with. Warnings that it repeats are held back.</param>
     public static void WriteDryRun(CliOutput output, Proposal proposal, SlipwayException? error)
     {
         WriteNotes(output, proposal);

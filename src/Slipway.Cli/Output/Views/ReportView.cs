@@ -13,16 +13,16 @@ public static class ReportView
 {
     public static void Write(IAnsiConsole console, RunReport report) => Write(console, report, keepsFiles: true);
 
-    /// <param name="keepsFiles">False when the state folder is about to be deleted, so that its paths are of no use.</param>
+    /// <param name="keepsFiles">False if the state directory is about to be deleted, so its paths should not be printed.</param>
     internal static void Write(IAnsiConsole console, RunReport report, bool keepsFiles)
     {
-        // No run was needed, and the plan has said so.
+        // No run was needed, and the plan has already reported that.
         if (report is { Phases: [], Done: [] })
         {
             return;
         }
 
-        // It asks Kubernetes alone, and knows nothing of the nodes.
+        // A validator operation queries only Kubernetes, so it has no node data to show.
         var restartsValidators = report.Phases is [var only] && PhaseIds.IsOfValidators(only.Phase);
         if (report.Nodes.Count > 0 && !restartsValidators)
         {
@@ -49,7 +49,7 @@ public static class ReportView
             1 => "1 change",
             var many => $"{many} changes",
         };
-        // Only some runs look at the whole cluster in the end.
+        // Only some runs verify the whole cluster at the end.
         var isVerified = report.Phases.Any(phase => phase.Phase == PhaseIds.Verify);
         var result = isVerified ? $"{report.Cluster} is up" : "done";
         console.Line($"[green]{result}:[/] {effects} in {Durations.Format(report.Elapsed)}");

@@ -22,7 +22,7 @@ internal static class StatusView
 
         if (status.Bootstrapped)
         {
-            // Only the spec says which nodes have a host policy. If the cluster's policies are unknown, the row above says so.
+            // Only the spec says which nodes have a host policy. If the cluster's policies are unknown, the row above already says so.
             if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
             {
                 WritePolicyModes();
@@ -99,10 +99,12 @@ internal static class StatusView
                 var off = groups.Count == 1 ? "off" : $"off on {names}";
                 var unwanted = isActive ? $"off in the spec, but active on {names}" : off;
                 Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
-                // The verdict explains a wanted filter that is missing or unknown, with a fix that fits the rest of the cluster.
+                // Skip an enabled filter that is missing or unknown. The verdict explains it, with a fix that considers the rest of the
+                // cluster.
                 if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))
                 {
-                    // The filter's step can fail until the verdict's findings are fixed, for example while a node is down.
+                    // Suggest the filter's fix only if the cluster matches the spec. Otherwise it may fail, for example while a node is
+                    // down.
                     var fix = matchesSpec ? protection.Fix : null;
                     Row("", fix is null ? $"{protection}" : $"{protection}; {fix}", protection.DropsFloods);
                 }

@@ -3,13 +3,15 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints who reaches what: the open ports of each sender, and for few connections the policy that decides.</summary>
+/// <summary>
+/// Prints the ports that each source can reach. If there are only a few connections, also prints the policy that decides each.
+/// </summary>
 internal static class TrafficView
 {
-    /// <summary>With more, the reasons would hide the answer.</summary>
+    /// <summary>The maximum number of connections printed with reasons. With more, the reasons would obscure the result.</summary>
     private const int Explained = 12;
 
-    /// <summary>On a terminal, a longer name gets a line of its own.</summary>
+    /// <summary>On a terminal, a longer name is printed on its own line.</summary>
     private const int LongestName = 34;
 
     public static void Write(IAnsiConsole console, IReadOnlyList<TrafficRow> rows, IReadOnlyList<string> cut, bool audit)
@@ -87,7 +89,7 @@ internal static class TrafficView
 
     private static string Describe(TrafficPort port) => $"{port.Name} {port.Range}".TrimStart();
 
-    /// <summary>By name alone; with the protocol where only one of two ports with that name is meant.</summary>
+    /// <summary>Lists ports by name, adding the protocol if only one of two ports with that name is included.</summary>
     private static IEnumerable<string> Shorten(IReadOnlyList<TrafficPort> some, IReadOnlyList<TrafficPort> all) =>
         some.GroupBy(port => port.Name)
             .SelectMany(alike =>

@@ -4,10 +4,12 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints how each validator is, then who it is, and below the tables why one is not well.</summary>
+/// <summary>Prints a table of validator health and a table of identities, followed by notes on any problems.</summary>
 internal static class ValidatorsView
 {
-    /// <param name="isExplained">Tells whether a verdict says why a validator does not work. Null prints each pair's state.</param>
+    /// <param name="isExplained">
+    /// Returns whether the caller's verdict already explains a validator's fault. If null, each pair's fault is printed here.
+    /// </param>
     public static void Write(
         IAnsiConsole console,
         IReadOnlyList<ValidatorReport> validators,
@@ -70,7 +72,7 @@ internal static class ValidatorsView
             }
         }
 
-        // A caller that has a verdict prints the faults with it.
+        // A caller that has a verdict prints the faults as part of it.
         if (verdictExplains is not null)
         {
             return;
@@ -149,7 +151,7 @@ internal static class ValidatorsView
         }
     }
 
-    /// <summary>Lists the notes that are not about whether the validator works.</summary>
+    /// <summary>Lists maintenance notes, which are independent of whether the validator currently works.</summary>
     public static IEnumerable<string> ListUpkeep(ValidatorReport report)
     {
         // BAM admits only identities with leader slots.

@@ -7,7 +7,7 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints a page for each filter: the traffic, the drops, their senders, and the decision.</summary>
 internal static class XdpReportView
 {
-    /// <summary>Of drops and of senders; JSON has all.</summary>
+    /// <summary>The maximum number of rows for drops and for senders. JSON output has all rows.</summary>
     private const int MaxRows = 6;
 
     public static void Write(IAnsiConsole console, IReadOnlyList<ArmingReport> reports)
@@ -78,7 +78,7 @@ internal static class XdpReportView
         var groups = drops
             .GroupBy(drop => drop.Group)
             .Select(group => $"{group.Sum(drop => (double)drop.Packets):N0} packets from {FormatGroup(group.Key)} senders");
-        // Mode observe does not end the packet loss, so its pools shrink further than those of mode guard.
+        // Observe mode does not stop the packet loss, so its pools shrink further than in guard mode, and its counts are upper bounds.
         var bound = mode == FilterMode.Observe ? "up to " : "";
         return $"{subject} {bound}{string.Join(", ", groups)}";
     }

@@ -45,7 +45,8 @@ internal static class XdpStatusView
     {
         var node = $"{report.Node} ({report.Address})";
         var protection = report.Protection;
-        // A problem says why the state is unknown or the filter is missing. An agent that is off on a node without a validator is normal.
+        // Omit the cause if a problem below already states it. Print nothing for an agent that is off on a node without a validator, which
+        // is normal.
         var summary = report.Problems.Contains(protection.Cause) ? protection.Label : $"{protection}";
         if (protection is not { State: FilterState.Off, Step: null })
         {
