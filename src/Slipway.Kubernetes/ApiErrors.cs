@@ -45,7 +45,7 @@ internal static class ApiErrors
         };
     }
 
-    /// <param name="deadline">The one that passed: of the call, or the shorter one of connecting.</param>
+    /// <param name="deadline">The deadline that expired: the call's deadline, or the shorter connect timeout.</param>
     public static SlipwayException TimedOut(
         Uri server,
         string call,
@@ -125,7 +125,7 @@ internal static class ApiErrors
     private static string Reason(ApiAnswer answer) =>
         Text(answer.Json()?["reason"]) is { Length: > 0 } reason ? reason : $"{answer.Status}";
 
-    /// <summary>Empty for whatever is no text.</summary>
+    /// <summary>Returns a JSON string's value, or an empty string for any other node.</summary>
     public static string Text(JsonNode? node)
     {
         try
@@ -134,7 +134,7 @@ internal static class ApiErrors
         }
         catch (InvalidOperationException)
         {
-            // Half a surrogate pair.
+            // The string contains an unpaired surrogate.
             return "";
         }
     }

@@ -4,8 +4,9 @@ using Slipway.Core.Failures;
 namespace Slipway.Kubernetes;
 
 /// <summary>
-/// Chooses the address for each call: the cluster's endpoint, and once that is silent, a control plane that is ready. A virtual IP stays
-/// with its holder while that one's API server restarts. The choice lasts until it fails, because a silent address costs seconds.
+/// Chooses the address for each call: the cluster's endpoint or, once that is unreachable, a ready control plane. The fallback is needed
+/// because a virtual IP stays on its node while that node's API server restarts. An address is used until it fails, because trying an
+/// unreachable address costs seconds.
 /// </summary>
 /// <param name="askReady">Sends GET /readyz to one address.</param>
 internal sealed class ApiServers(KubernetesAccess access, Func<Uri, CancellationToken, Task<ApiAnswer>> askReady)
@@ -16,11 +17,11 @@ internal sealed class ApiServers(KubernetesAccess access, Func<Uri, Cancellation
 
     public Uri Current => _fallback ?? _endpoint;
 
-    /// <summary>Of the last call to the endpoint; null when it answered.</summary>
+    /// <summary>The failure of the last call to the endpoint; null if the endpoint responded.</summary>
     public SlipwayException? Silence => _silence;
 
-    /// <summary>Makes a call, and once more at another address if the first one is silent.</summary>
-    /// <param name="isRepeatable">False for a write. It is repeated only if it was never sent.</param>
+    /// <summary>Makes a call, and retries it once at another address if the first address is unreachable.</summary>
+    /// <param name="isRepeatable">False for a write, which is retried only if it was never sent.</param>
     public async Task<T> CallAsync<T>(Func<Uri, Task<T>> call, bool isRepeatable, CancellationToken cancellationToken)
     {
         var server = Current;
@@ -39,8 +40,8 @@ internal sealed class ApiServers(KubernetesAccess access, Func<Uri, Cancellation
         }
     }
 
-    /// <summary>Asks all other addresses at once, and takes the first that is ready.</summary>
-    /// <returns>False when there is none; the next call then begins at the endpoint.</returns>
+    /// <summary>Probes all other addresses in parallel, and switches to the first that is ready.</summary>
+    /// <returns>False if no address is ready. The next call then starts at the endpoint.</returns>
     public async Task<bool> SwitchAsync(Uri from, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -80,7 +81,10 @@ internal sealed class ApiServers(KubernetesAccess access, Func<Uri, Cancellation
 
     private static bool IsSilence(SlipwayException error) => error.Reason is FailureReason.Unreachable or FailureReason.TimedOut;
 
-    /// <summary>The handler reports its timeout of connecting as a cancellation with a TimeoutException in it.</summary>
+    /// <summary>
+    /// True if the call failed before the request was sent. The HTTP handler reports a connect timeout as a cancellation with an inner
+    /// TimeoutException.
+    /// </summary>
     private static bool WasNeverSent(SlipwayException error) =>
         error.InnerException
             is HttpRequestException

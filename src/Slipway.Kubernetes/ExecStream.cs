@@ -6,15 +6,15 @@ using Slipway.Core.Ports;
 namespace Slipway.Kubernetes;
 
 /// <summary>
-/// A command in a container over a WebSocket: the first byte of each message names its stream
-/// (Kubernetes: apimachinery/pkg/util/remotecommand, v4.channel.k8s.io, which every kubelet speaks).
+/// Runs a command in a container over a WebSocket. The first byte of each message identifies its stream (Kubernetes:
+/// apimachinery/pkg/util/remotecommand, v4.channel.k8s.io, which every kubelet supports).
 /// </summary>
 internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan deadline) : IStartedCommand
 {
     private const string Protocol = "v4.channel.k8s.io";
     private const int InputChunk = 64 * 1024;
 
-    /// <summary>Small, because a check runs a command on many nodes at once, and most answers are short.</summary>
+    /// <summary>The receive buffer is small, because a check runs a command on many nodes at once, and most outputs are short.</summary>
     private const int OutputChunk = 8 * 1024;
 
     private readonly ClientWebSocket _socket = new();
@@ -132,7 +132,7 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
         return Encoding.UTF8.GetString(stream.GetBuffer(), 0, (int)stream.Length);
     }
 
-    /// <summary>The last message is a Status: Success, or a Failure that has the exit code as a cause.</summary>
+    /// <summary>Parses the final Status message, which is either Success or a Failure with the exit code as a cause.</summary>
     private CommandResult Result(string text, string output, string error)
     {
         var status = ApiAnswer.Parse(text);

@@ -18,7 +18,7 @@ namespace Slipway.Kubernetes;
 /// <summary>A response of the API server with its complete body.</summary>
 internal sealed record ApiAnswer(HttpStatusCode Status, string Body)
 {
-    /// <summary>A duplicate key would surface much later, as an exception of JsonObject.</summary>
+    /// <summary>Rejects duplicate keys during parsing. JsonObject would otherwise throw for them much later.</summary>
     public static JsonDocumentOptions Options { get; } = new() { AllowDuplicateProperties = false };
 
     public bool IsSuccess => (int)Status is >= 200 and < 300;
@@ -47,7 +47,7 @@ internal sealed class KubernetesApiClient : IDisposable
     public const string Json = "application/json";
 
     /// <summary>
-    /// Every API server's certificate has this name (Talos' kubernetes_cert_sans.go), and no other certificate of the cluster's CA.
+    /// The name that only API server certificates have, among those signed by the cluster's CA (Talos' kubernetes_cert_sans.go).
     /// </summary>
     public const string ServiceName = "kubernetes.default.svc";
 
@@ -58,7 +58,7 @@ internal sealed class KubernetesApiClient : IDisposable
     private readonly TimeSpan _requestTimeout;
     private readonly TimeSpan _connectTimeout;
 
-    /// <param name="requestTimeout">The least time that any request gets; connecting gets half of it.</param>
+    /// <param name="requestTimeout">The minimum timeout of every request. Half of it is the minimum timeout for connecting.</param>
     public KubernetesApiClient(KubernetesAccess access, TimeProvider time, TimeSpan requestTimeout = default, ProxySettings? proxy = null)
     {
         Servers = new ApiServers(access, (server, token) =>
@@ -72,13 +72,13 @@ internal sealed class KubernetesApiClient : IDisposable
         {
             ConnectTimeout = _connectTimeout,
             PooledConnectionLifetime = TimeSpan.FromMinutes(10),
-            // Only watches use HTTP/2. Pings find a dead server behind a load balancer, which answers TCP's keepalive itself.
+            // Only watches use HTTP/2. Pings detect a dead server behind a load balancer, which responds to TCP keepalives itself.
             KeepAlivePingDelay = KubernetesDeadlines.Silence,
             KeepAlivePingTimeout = KubernetesDeadlines.Ping,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             EnableMultipleHttp2Connections = true,
             AllowAutoRedirect = false,
-            // .NET reads NO_PROXY otherwise than kubectl and helm do: it knows no networks.
+            // Unlike kubectl and helm, .NET does not support CIDRs in NO_PROXY, so the callback below handles the proxy.
             UseProxy = false,
             ConnectCallback = async (call, token) =>
                 await TcpDialer.ConnectAsync(call.DnsEndPoint.Host, call.DnsEndPoint.Port, proxy ?? ProxySettings.None, token),
@@ -89,7 +89,7 @@ internal sealed class KubernetesApiClient : IDisposable
         {
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = 64 * 1024 * 1024,
-            // Tells Slipway's requests from those of a person in the audit log.
+            // Distinguishes Slipway's requests from a person's in the audit log.
             DefaultRequestHeaders = { { "User-Agent", "slipway" } },
         };
         _http.DefaultRequestHeaders.Authorization = access.Token is { } bearer ? new("Bearer", bearer.Reveal()) : null;
@@ -97,15 +97,15 @@ internal sealed class KubernetesApiClient : IDisposable
 
     public ApiServers Servers { get; }
 
-    /// <summary>Where calls go now.</summary>
+    /// <summary>The address that calls currently use.</summary>
     public Uri Server => Servers.Current;
 
     public DateTimeOffset Now => _time.GetUtcNow();
 
-    /// <summary>A call's own deadline, or the request timeout where that is longer.</summary>
+    /// <summary>Returns the longer of a call's own deadline and the request timeout.</summary>
     public TimeSpan Extend(TimeSpan deadline) => _requestTimeout > deadline ? _requestTimeout : deadline;
 
-    /// <summary>Counts by the clock of this client.</summary>
+    /// <summary>Starts a timeout that uses this client's clock.</summary>
     public CancellationTokenSource StartDeadline(TimeSpan deadline) => new(deadline, _time);
 
     public Task ConnectAsync(ClientWebSocket socket, string path, CancellationToken cancellationToken) =>
@@ -114,7 +114,7 @@ internal sealed class KubernetesApiClient : IDisposable
     public Task<ApiAnswer> GetAsync(string path, TimeSpan deadline, CancellationToken cancellationToken) =>
         GetAsync(path, Json, deadline, cancellationToken);
 
-    /// <param name="accept">The media type of the answer.</param>
+    /// <param name="accept">The requested media type of the response.</param>
     public Task<ApiAnswer> GetAsync(string path, string accept, TimeSpan deadline, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, path, accept, null, deadline, cancellationToken);
 
@@ -125,8 +125,10 @@ internal sealed class KubernetesApiClient : IDisposable
         CancellationToken cancellationToken
     ) => SendAsync(method, path, Json, content, KubernetesDeadlines.Write, cancellationToken);
 
-    /// <summary>Reads an answer that goes on until the server ends it: one JSON object a line. All of them share a connection.</summary>
-    /// <exception cref="SlipwayException">The server refuses, does not answer, or sends something else.</exception>
+    /// <summary>Streams a response with one JSON object per line, until the server ends it. All streams share one connection.</summary>
+    /// <exception cref="SlipwayException">
+    /// The server rejects the request, does not respond, or sends a line that is not a JSON object.
+    /// </exception>
     public IAsyncEnumerable<JsonObject> StreamAsync(string path, string accept, CancellationToken cancellationToken) =>
         StreamLinesAsync(path, accept, keepsRest: false, cancellationToken)
             .Select(line =>
@@ -137,8 +139,8 @@ internal sealed class KubernetesApiClient : IDisposable
                 )
             );
 
-    /// <summary>Reads such an answer as text.</summary>
-    /// <param name="keepsRest">True when a last line without its end counts.</param>
+    /// <summary>Streams a response as lines of text, until the server ends it.</summary>
+    /// <param name="keepsRest">True to also return a final line that has no line break.</param>
     public async IAsyncEnumerable<string> StreamLinesAsync(
         string path,
         string accept,
@@ -181,7 +183,7 @@ internal sealed class KubernetesApiClient : IDisposable
         }
     }
 
-    /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut; an answer of any status is returned.</exception>
+    /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut. An HTTP error status is returned, not thrown.</exception>
     private Task<ApiAnswer> SendAsync(
         HttpMethod method,
         string path,
@@ -268,7 +270,7 @@ internal sealed class KubernetesApiClient : IDisposable
         return new SslClientAuthenticationOptions
         {
             CertificateChainPolicy = policy,
-            // Accept the general name too: while the endpoint changes, certificates lack its new name.
+            // Also accept the service name, because certificates lack the endpoint's new name while the endpoint is being changed.
             RemoteCertificateValidationCallback = (_, server, _, errors) =>
                 errors == SslPolicyErrors.None
                 || (

@@ -70,7 +70,7 @@ internal sealed partial class KubernetesCluster
             ?? throw new SlipwayException(FailureReason.NotFound, $"{what}: the API server does not know {id.Kind} of {id.ApiVersion}");
         var answer = await api.WriteAsync(HttpMethod.Post, $"{path}?dryRun=All", ("application/json", manifest.Content), cancellationToken);
 
-        // A webhook refuses with any status, and with 500 while it is down.
+        // A webhook can reject a request with any status, and the API server returns 500 while a webhook is down.
         var isRefused =
             answer.Status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity
             || (!answer.IsSuccess && ApiErrors.Message(answer).Contains("webhook", StringComparison.Ordinal));
@@ -95,7 +95,7 @@ internal sealed partial class KubernetesCluster
         {
             HttpStatusCode.NotFound or HttpStatusCode.Conflict => null,
             HttpStatusCode.TooManyRequests => ApiErrors.Message(answer),
-            // Two disruption budgets for one pod, and temporary server errors (5xx), can be retried.
+            // A server error can be retried: it is temporary, or means that two disruption budgets select the pod.
             >= HttpStatusCode.InternalServerError => ApiErrors.Message(answer),
             _ => answer.IsSuccess ? null : throw ApiErrors.From(answer, $"evicting pod {pod}"),
         };
@@ -103,13 +103,14 @@ internal sealed partial class KubernetesCluster
 
     private static CordonDecision DecideCordon(JsonObject live)
     {
-        // Talos would lift its cordon during the drain. It is lifted first, because only a change makes us the field's manager.
+        // Talos would remove its own cordon during the drain. Remove it first, because Slipway becomes the field's manager only by changing
+        // the field.
         if (KubernetesObjects.IsCordonedByTalos(live))
         {
             return new(CordonOutcome.Foreign, NodePatch(mark: null, unschedulable: null), LiftsTalosCordon: true);
         }
 
-        // The node may still have our mark, if somebody else uncordoned it.
+        // The node may still have Slipway's annotation if another user uncordoned it.
         if (!KubernetesObjects.IsCordoned(live))
         {
             var cordon = NodePatch(mark: "by slipway up, which uncordons the node after its reboot", unschedulable: true);

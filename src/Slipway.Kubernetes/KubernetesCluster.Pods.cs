@@ -84,7 +84,7 @@ internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
     )
     {
         var what = $"running '{command[0]}' in pod {pod}";
-        // A space becomes a plus sign, as with kubectl, which keeps our scripts within the 8 KB that proxies allow for a URL.
+        // Spaces are encoded as '+', as kubectl does. That keeps Slipway's scripts within the 8 KB that proxies allow for a URL.
         var arguments = string.Concat(command.Select(word => $"&command={WebUtility.UrlEncode(word)}"));
         var path =
             $"{PathOf(pod)}/exec?container={Uri.EscapeDataString(container)}&stdin={(hasInput ? "true" : "false")}"
@@ -102,7 +102,7 @@ internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
         }
     }
 
-    /// <summary>Bytes that are read of a log or of what a command writes.</summary>
+    /// <summary>The maximum number of bytes to read from a log or from a command's output.</summary>
     internal const int MaxOutput = 32 * 1024 * 1024;
 
     private static string PathOf(ClusterPod pod, string port = "") =>

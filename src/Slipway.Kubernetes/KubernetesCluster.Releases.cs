@@ -29,7 +29,7 @@ internal sealed partial class KubernetesCluster
 
     private async Task<ReleaseObservation> ReadReleaseAsync(string name, HelmRevision revision, CancellationToken cancellationToken)
     {
-        // A Secret that is deleted right now is an error, not "no release": older revisions may still be there.
+        // If the Secret was just deleted, that is an error rather than "no release", because older revisions may still exist.
         var path = $"{SecretsPath(revision.Secret.Namespace)}/{Uri.EscapeDataString(revision.Secret.Name)}";
         var answer = await api.GetAsync(path, KubernetesDeadlines.Read, cancellationToken);
         return Read(answer, $"reading {revision.Secret}", secret => ReleaseRecord.Decode(name, revision, secret));

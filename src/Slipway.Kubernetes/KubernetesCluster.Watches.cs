@@ -21,7 +21,8 @@ internal sealed partial class KubernetesCluster
             yield break;
         }
 
-        // Metadata tell of every edit, and keep the data of Secrets off the wire. Only of Nodes a part of the status counts.
+        // Metadata is enough to detect every edit, and avoids transferring the data of Secrets. Only for Nodes does part of the status
+        // matter.
         var isNode = objects is { ApiVersion: "v1", Kind: "Node" };
         var (acceptList, acceptOne) = isNode ? (KubernetesApiClient.Json, KubernetesApiClient.Json) : (MetadataOnly, OneMetadataOnly);
         Func<JsonObject, string> describe = isNode ? DescribeNode : DescribeObject;
@@ -49,7 +50,7 @@ internal sealed partial class KubernetesCluster
             var type = ApiErrors.Text(change["type"]);
             if (type is not ("ADDED" or "MODIFIED" or "DELETED") || change["object"] is not JsonObject live)
             {
-                // Mostly 410: the server has forgotten the list's version.
+                // This is usually 410 Gone: the list's resource version has expired.
                 var status = new ApiAnswer(default, change["object"]?.ToJsonString() ?? "");
                 throw new SlipwayException(FailureReason.Kubernetes, $"watching {objects} failed: {ApiErrors.Message(status)}");
             }
@@ -61,7 +62,10 @@ internal sealed partial class KubernetesCluster
 
     private static string Uid(JsonObject live) => ApiErrors.Text(live["metadata"]?["uid"]);
 
-    /// <summary>The generation counts edits and ignores the status. Kinds without one, such as ConfigMap, have no busy status.</summary>
+    /// <summary>
+    /// Returns text that changes when the object is edited. It uses the generation, which ignores status updates. Kinds without a
+    /// generation, such as ConfigMap, have no frequently changing status.
+    /// </summary>
     private static string DescribeObject(JsonObject live) =>
         Join(
             live["metadata"]?["generation"] ?? live["metadata"]?["resourceVersion"],
@@ -69,12 +73,12 @@ internal sealed partial class KubernetesCluster
             live["metadata"]?["annotations"]
         );
 
-    /// <summary>What a check reads of a Node; heartbeats change none of it.</summary>
+    /// <summary>Returns the fields of a Node that a check reads. Heartbeats change none of them.</summary>
     private static string DescribeNode(JsonObject live)
     {
         var node = KubernetesObjects.Node(live);
         return $"{node.Ready} {node.KubeletVersion} {node.IsCordoned} {node.IsCordonedByUs} {string.Join(' ', node.InternalAddresses)} "
-            // Kubernetes' own taints follow from the rest, a moment later.
+            // Skip Kubernetes' own taints, which only follow the other fields a moment later.
             + $"{string.Join(' ', node.Taints.Where(taint => node.TaintKeysOfTalos.Contains(taint.Key)))} "
             + Join(live["metadata"]?["labels"]);
     }

@@ -101,7 +101,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.NotFound)
         {
-            // Its CRD was deleted since this connection looked the kind up.
+            // The kind's CRD was deleted after this connection cached its path.
             _paths.Forget(new ManifestId(apiVersion, kind, "", ""));
             return [];
         }
@@ -202,7 +202,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         var items = new List<T>();
         var next = "";
         var version = "";
-        // Also counts pages: a server can send empty ones for ever.
+        // Limit the pages too, because a server could send empty pages forever.
         for (var page = 0; page < MaxObjects / PageSize && items.Count <= MaxObjects; page++)
         {
             var answer = await api.GetAsync(
@@ -235,7 +235,9 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
 
     private static JsonObject Object(ApiAnswer answer, string what) => Read(answer, what, read => read);
 
-    /// <param name="read">May throw as <see cref="JsonNode"/> does where a value has another type than Kubernetes gives it.</param>
+    /// <param name="read">
+    /// Parses the object. It may throw the exceptions of <see cref="JsonNode"/> if a value has an unexpected type.
+    /// </param>
     private static T Read<T>(ApiAnswer answer, string what, Func<JsonObject, T> read)
     {
         try

@@ -5,12 +5,14 @@ using Slipway.Core.Proxies;
 
 namespace Slipway.Kubernetes;
 
-/// <summary>Connects to Kubernetes APIs, and closes the connections at its end. Ignores kubeconfigs and variables of the user.</summary>
+/// <summary>
+/// Connects to Kubernetes APIs, and closes the connections when disposed. Ignores the user's kubeconfigs and environment variables.
+/// </summary>
 public sealed class KubernetesConnector(TimeProvider time) : IClusterConnector
 {
     private readonly ConcurrentBag<KubernetesCluster> _clusters = [];
 
-    /// <summary>The least time that any request gets; null for the defaults.</summary>
+    /// <summary>The minimum timeout of every request; null for the defaults.</summary>
     public TimeSpan? RequestTimeout { get; init; }
 
     public ProxySettings Proxy { get; init; } = ProxySettings.None;

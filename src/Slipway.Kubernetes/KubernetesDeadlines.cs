@@ -9,7 +9,9 @@ internal static class KubernetesDeadlines
 
     public static readonly TimeSpan Read = TimeSpan.FromSeconds(20);
 
-    /// <summary>The connection of watches is pinged after this silence, and closed without an answer in <see cref="Ping"/>.</summary>
+    /// <summary>
+    /// The idle time after which a watch connection is pinged. The connection is closed if no reply arrives within <see cref="Ping"/>.
+    /// </summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
 
     public static readonly TimeSpan Ping = TimeSpan.FromSeconds(15);

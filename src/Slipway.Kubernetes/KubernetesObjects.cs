@@ -15,13 +15,16 @@ namespace Slipway.Kubernetes;
 /// <summary>Parses the Kubernetes objects that Slipway reads.</summary>
 internal static class KubernetesObjects
 {
-    /// <summary>Talos lifts any cordon of a running node that has this annotation (Talos: node_apply.go, ApplyCordoned).</summary>
+    /// <summary>
+    /// The annotation with which Talos marks its cordon. Talos uncordons any running node that has it (Talos: node_apply.go,
+    /// ApplyCordoned).
+    /// </summary>
     public const string TalosCordon = "talos.dev/cordoned";
 
-    /// <summary>A JSON list of the keys of those taints that Talos changes and removes with the machine config.</summary>
+    /// <summary>The annotation with a JSON list of the taint keys that Talos manages from the machine config.</summary>
     public const string TalosTaints = "talos.dev/owned-taints";
 
-    /// <summary>Two days, the most that --drain-timeout takes: no pod may hold a run for ever.</summary>
+    /// <summary>Two days, the maximum of --drain-timeout. The limit keeps a pod from blocking a run forever.</summary>
     private const long LongestGraceSeconds = 2 * 24 * 60 * 60;
 
     public static KubernetesNode Node(JsonObject node)
@@ -66,7 +69,10 @@ internal static class KubernetesObjects
 
     public static NodeTaint Taint(JsonObject taint) => new($"{taint["key"]}", $"{taint["value"]}", $"{taint["effect"]}");
 
-    /// <summary>Keys have no quotes, commas or spaces. Not parsed as JSON, so that one node's annotation cannot hide all nodes.</summary>
+    /// <summary>
+    /// Lists the taint keys that Talos manages. The text is split instead of parsed as JSON, so that one malformed annotation cannot break
+    /// the listing of all nodes. Keys contain no quotes, commas or spaces.
+    /// </summary>
     public static string[] TaintKeysOfTalos(JsonObject node) =>
         $"{node["metadata"]?["annotations"]?[TalosTaints]}".Split(['[', ']', '"', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
 
@@ -75,7 +81,8 @@ internal static class KubernetesObjects
     public static bool IsCordonedByTalos(JsonObject node) => IsCordoned(node) && node["metadata"]?["annotations"]?[TalosCordon] is not null;
 
     /// <summary>
-    /// Our mark outlives a 'kubectl uncordon'. A cordon after that is the operator's, and only the field's manager tells.
+    /// True if Slipway cordoned the node. Its annotation survives 'kubectl uncordon', so the field manager is also checked, to recognize a
+    /// later cordon by the operator.
     /// </summary>
     public static bool IsCordonedByUs(JsonObject node) =>
         node["metadata"]?["annotations"]?[CordonMark.Annotation] is not null
@@ -172,7 +179,7 @@ internal static class KubernetesObjects
         };
     }
 
-    /// <summary>A number, or a percentage that is rounded up.</summary>
+    /// <summary>Parses an absolute number, or a percentage of the total that is rounded up.</summary>
     private static int? Share(string text, int whole) =>
         !int.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number) ? null
         : text.EndsWith('%') ? (int)Math.Ceiling(whole * (number / 100m))
@@ -207,20 +214,20 @@ internal static class PodProblems
 {
     private const int MaxCharacters = 300;
 
-    /// <returns>Null for a pod that is ready or has completed, and for one whose status names no reason.</returns>
+    /// <returns>Null for a pod that is ready or has completed, or whose status gives no reason.</returns>
     public static string? Describe(JsonObject pod)
     {
         var status = pod["status"];
         var scheduled = Items(status?["conditions"]).FirstOrDefault(condition => Text(condition["type"]) == "PodScheduled");
         return Text(scheduled?["status"]) == "False" ? Reason(scheduled)
-            // Kubelet has refused or evicted it: OutOfcpu, SMTAlignmentError, Evicted.
+            // The kubelet has rejected or evicted the pod: OutOfcpu, SMTAlignmentError, Evicted.
             : Text(status?["reason"]).Length > 0 ? Reason(status)
             : Containers(status?["initContainerStatuses"], "init container") ?? Containers(status?["containerStatuses"], "container");
     }
 
     private static string? Containers(JsonNode? statuses, string kind) =>
         Items(statuses)
-            // It only waits for another container, or has nothing to tell yet.
+            // Sort containers last if they only wait for another container or are still being created.
             .OrderBy(container => Text(container["state"]?["waiting"]?["reason"]) is "PodInitializing" or "ContainerCreating")
             .Select(container => State(container) is { } state ? $"{kind} {Clean(Text(container["name"]))}: {state}" : null)
             .FirstOrDefault(problem => problem is not null);
@@ -242,7 +249,9 @@ internal static class PodProblems
         return state?["running"] is null || (bool?)container["ready"] == true ? null : $"running, not ready{lastExit}";
     }
 
-    /// <summary>The message is the end of the container's log where the pod asks for that, as Cilium's pods do.</summary>
+    /// <summary>
+    /// Describes a container's exit. With FallbackToLogsOnError, which Cilium's pods set, the message is the end of the container's log.
+    /// </summary>
     private static string Exit(JsonNode terminated)
     {
         var reason = Text(terminated["reason"]);
@@ -255,7 +264,7 @@ internal static class PodProblems
     private static string Reason(JsonNode? holder) =>
         Clean(Text(holder?["message"]) is { Length: > 0 } message ? $"{Text(holder?["reason"])}: {message}" : Text(holder?["reason"]));
 
-    /// <summary>One short line without control characters: containers and their owners write these texts.</summary>
+    /// <summary>Reduces text to one short line without control characters, because containers and their owners control this text.</summary>
     public static string Clean(string text) => PlainText.Escape(Excerpt.KeepEnds(text, MaxCharacters).ReplaceLineEndings(" ").Trim());
 
     private static string Text(JsonNode? node) => ApiErrors.Text(node);

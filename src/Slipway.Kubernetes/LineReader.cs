@@ -7,7 +7,9 @@ namespace Slipway.Kubernetes;
 /// <param name="call">The request, for errors.</param>
 internal sealed class LineReader(Stream stream, string call, bool keepsRest = false)
 {
-    /// <summary>etcd stores objects of up to 1.5 MiB by default, and JSON is longer than what it stores.</summary>
+    /// <summary>
+    /// The maximum line length. By default etcd stores objects of up to 1.5 MiB, and their JSON is longer than the stored form.
+    /// </summary>
     private const int LongestLine = 16 * 1024 * 1024;
 
     private readonly byte[] _buffer = new byte[4096];

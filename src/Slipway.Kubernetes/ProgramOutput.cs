@@ -11,7 +11,7 @@ public sealed class ProgramOutput(Action<string> line, Action tooMuch)
     /// <summary>Maximum number of characters, a hundred times more than helm normally prints.</summary>
     public const int Most = 16 * 1024 * 1024;
 
-    /// <summary>The last line that says anything, trimmed: most programs end with what went wrong. Empty when there was none.</summary>
+    /// <summary>The last non-blank line, trimmed; empty if there was none. Most programs print their error last.</summary>
     public string Last { get; private set; } = "";
 
     public PipeTarget Pipe => PipeTarget.Create(ReadAsync);

@@ -33,7 +33,7 @@ internal sealed class ResourcePaths(KubernetesApiClient api)
     public async Task<string?> CollectionAsync(string apiVersion, string kind, CancellationToken cancellationToken) =>
         await FindAsync(apiVersion, kind, cancellationToken) is { } resource ? $"{RootOf(apiVersion)}/{resource.Plural}" : null;
 
-    /// <summary>The same within a namespace, if one is named and the kind has namespaces.</summary>
+    /// <summary>Returns the path of all objects of a kind, limited to a namespace if one is given and the kind is namespaced.</summary>
     public async Task<string?> CollectionAsync(string apiVersion, string kind, string ns, CancellationToken cancellationToken) =>
         await FindAsync(apiVersion, kind, cancellationToken) is not { } resource ? null
         : resource.Namespaced && ns.Length > 0 ? $"{RootOf(apiVersion)}/namespaces/{Uri.EscapeDataString(ns)}/{resource.Plural}"

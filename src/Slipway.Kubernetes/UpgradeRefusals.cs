@@ -4,14 +4,14 @@ using System.Text;
 namespace Slipway.Kubernetes;
 
 /// <summary>
-/// Keeps the answer to a WebSocket handshake that was refused: ClientWebSocket drops its body, which has the reason. A second, plain
-/// request would not tell it, since the API server refuses that one before it asks the kubelet.
+/// Captures the response to a rejected WebSocket handshake, because ClientWebSocket discards the body with the reason. A second, plain
+/// request would not return the reason, because the API server rejects it before contacting the kubelet.
 /// </summary>
 internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     private const int MaxBytes = 16 * 1024;
 
-    /// <exception cref="UpgradeRefusedException">Any answer but 101.</exception>
+    /// <exception cref="UpgradeRefusedException">The response has any status other than 101.</exception>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var response = await base.SendAsync(request, cancellationToken);

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Just enough arithmetic on address ranges for deny rules.</summary>
+/// <summary>Arithmetic on CIDR ranges, as needed for deny rules.</summary>
 internal static class Cidrs
 {
     public static bool TryParse(string text, out IPNetwork network)
@@ -16,7 +16,7 @@ internal static class Cidrs
         return IPNetwork.TryParse(text, out network);
     }
 
-    /// <summary>Skips texts that are no range.</summary>
+    /// <summary>Parses the ranges, skipping invalid entries.</summary>
     public static IEnumerable<IPNetwork> ParseAll(IEnumerable<string> ranges)
     {
         foreach (var range in ranges)
@@ -28,7 +28,7 @@ internal static class Cidrs
         }
     }
 
-    /// <summary>The one way to write a range that can be written in many; other text stays as it is.</summary>
+    /// <summary>Returns the canonical notation of a range. Other text is returned unchanged.</summary>
     public static string Canonical(string range) => TryParse(range.Trim(), out var network) ? network.ToString() : range;
 
     /// <summary>True when every address of <paramref name="inner"/> is in <paramref name="outer"/>.</summary>
@@ -37,7 +37,7 @@ internal static class Cidrs
         && outer.PrefixLength <= inner.PrefixLength
         && outer.Contains(inner.BaseAddress);
 
-    /// <summary>True when the ranges together have every address of <paramref name="inner"/>: two halves are a whole.</summary>
+    /// <summary>True if the ranges together contain every address of <paramref name="inner"/>, even if no single range does.</summary>
     public static bool Cover(IReadOnlyCollection<IPNetwork> ranges, IPNetwork inner) => !Without(inner, ranges).Any();
 
     /// <summary>Subtracts ranges from a range; returns as few ranges as possible.</summary>
@@ -59,11 +59,11 @@ internal static class Cidrs
         return [new IPNetwork(range.BaseAddress, range.PrefixLength + 1), new IPNetwork(new IPAddress(upper), range.PrefixLength + 1)];
     }
 
-    /// <summary>One address, or the address part of an interface's <c>10.0.0.5/24</c>, as a range of one.</summary>
+    /// <summary>Converts an address, or the address part of <c>10.0.0.5/24</c>, to a single-address CIDR.</summary>
     public static string? Single(string text) =>
         IPAddress.TryParse(text.Split('/')[0], out var address) ? $"{address}/{Bits(address)}" : null;
 
-    /// <summary>Sorts addresses by their numbers, IPv4 first; names come by their letters.</summary>
+    /// <summary>Returns a key that sorts addresses numerically, IPv4 first, and DNS names alphabetically.</summary>
     public static string SortKey(string address) =>
         IPAddress.TryParse(address, out var parsed) ? Convert.ToHexString(parsed.MapToIPv6().GetAddressBytes()) : address;
 

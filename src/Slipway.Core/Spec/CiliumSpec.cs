@@ -6,28 +6,30 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum MasqueradeProfile
 {
-    /// <summary>Nobody: pods leave with their pod address. No NAT rule in iptables; needs a router that knows the way back.</summary>
+    /// <summary>
+    /// No masquerading: packets keep their pod address. iptables has no NAT rule, and the router needs a route to the pod network.
+    /// </summary>
     None,
 
-    /// <summary>eBPF does. CoreDNS then asks the upstream resolver itself, which allows eBPF host routing.</summary>
+    /// <summary>Masquerading in eBPF. CoreDNS then queries the upstream resolver directly, which allows eBPF host routing.</summary>
     Ebpf,
 
-    /// <summary>iptables does, as with the chart's defaults and with flannel.</summary>
+    /// <summary>Masquerading in iptables, as with the chart's defaults and with flannel.</summary>
     Iptables,
 }
 
-/// <summary>The source of the chart values that no key of the spec decides.</summary>
+/// <summary>The source of the Helm values that the spec does not set.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CiliumDefaults
 {
     /// <summary>Slipway's values for Talos and validators: metrics, Hubble's relay, the bandwidth manager and more.</summary>
     Slipway,
 
-    /// <summary>The chart's own, as in a release that was installed by hand.</summary>
+    /// <summary>The chart's default values, as in a release that was installed by hand.</summary>
     Chart,
 }
 
-/// <summary>The tool that changes Cilium once it is installed.</summary>
+/// <summary>The tool that manages Cilium after it is installed.</summary>
 internal enum CiliumOwner
 {
     Slipway,
@@ -36,11 +38,11 @@ internal enum CiliumOwner
     Other,
 }
 
-/// <summary>Selects the user of the NIC's XDP hook for load balancing.</summary>
+/// <summary>Cilium's XDP acceleration for load balancing, which uses the NIC's XDP hook.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccelerationProfile
 {
-    /// <summary>Not Cilium: the hook is left to Slipway's own program, or to the validator.</summary>
+    /// <summary>Cilium does not use the XDP hook, which stays free for Slipway's filter or the validator.</summary>
     Disabled,
 
     BestEffort,
@@ -52,7 +54,7 @@ public enum AccelerationProfile
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlowLogPlace
 {
-    /// <summary>In memory: /var/run is no disk on Talos. Gone after a reboot.</summary>
+    /// <summary>In /var/run, which is in memory on Talos. The log is lost on reboot.</summary>
     Memory,
 
     Disk,
@@ -66,7 +68,7 @@ public enum ChartSourceKind
     Folder,
     Archive,
 
-    /// <summary>The small stand-in that ships inside Slipway; only a rehearsal may use it.</summary>
+    /// <summary>The small stub chart that ships with Slipway. Only a rehearsal may use it.</summary>
     StandIn,
 }
 
@@ -74,7 +76,7 @@ public enum ChartSourceKind
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChartSource(ChartSourceKind Kind, string Location)
 {
-    /// <summary><c>sha256:</c> and the hexadecimal digits, over the chart's archive; null takes what comes.</summary>
+    /// <summary>The digest of the chart's archive, as <c>sha256:</c> and hexadecimal digits; null accepts any archive.</summary>
     public string? Digest { get; init; }
 }
 
@@ -93,7 +95,9 @@ public sealed record CiliumSpec
 
     public MasqueradeProfile Masquerade { get; init; } = MasqueradeProfile.None;
 
-    /// <summary>True for <c>hostRouting: auto</c>. Off by default, so that clusters from before that key keep what they have.</summary>
+    /// <summary>
+    /// True for <c>hostRouting: auto</c>. Off by default, so that clusters created before this key existed keep their routing.
+    /// </summary>
     internal bool PrefersEbpfHostRouting { get; init; }
 
     public AccelerationProfile Acceleration { get; init; } = AccelerationProfile.Disabled;
@@ -103,15 +107,17 @@ public sealed record CiliumSpec
     /// <summary>Network devices for Cilium; empty lets it detect them.</summary>
     public IReadOnlyList<string> Devices { get; init; } = [];
 
-    /// <summary>All nodes on one L2 segment, so that each can hold direct routes to the others' pods.</summary>
+    /// <summary>True if each node has direct routes to the other nodes' pods. Requires all nodes to be on one L2 segment.</summary>
     public bool AutoDirectNodeRoutes { get; init; } = true;
 
-    /// <summary>Chart values that win over the generated ones, as YAML text; null when there are none.</summary>
+    /// <summary>Helm values that override the generated values, as YAML text; null if there are none.</summary>
     public string? ValuesOverride { get; init; }
 
     /// <summary>Line of the overrides in cluster.yaml, for findings.</summary>
     public int ValuesOverrideLine { get; init; }
 
-    /// <summary>The same values with each at its line and column of cluster.yaml; null when they were not read from one.</summary>
+    /// <summary>
+    /// The same values, formatted so that each keeps its line and column from cluster.yaml; null if they were not read from that file.
+    /// </summary>
     internal string? PlacedValues { get; init; }
 }

@@ -93,7 +93,7 @@ internal sealed partial record ClientBuild(string Name, string Title)
     /// <summary>Null if the build votes with Agave's options alone.</summary>
     public RequiredOptions? Required { get; private init; }
 
-    /// <summary>The default ports that the build uses whatever <c>policies.gossip</c> says.</summary>
+    /// <summary>The default ports that the build uses regardless of <c>policies.gossip</c>.</summary>
     public IReadOnlyList<PortRange> UdpPorts { get; private init; } = [];
 
     /// <inheritdoc cref="UdpPorts"/>
@@ -102,13 +102,16 @@ internal sealed partial record ClientBuild(string Name, string Title)
     /// <summary>The pages that 'init' reserves; null if the build needs none.</summary>
     public HugePagesSpec? HugePages { get; private init; }
 
-    /// <summary>The methods for a restart window that the build may lack. Frankendancer has them, so only a response can tell.</summary>
+    /// <summary>
+    /// RPC methods that finding a restart window needs and that the build may lack. Frankendancer has them, so only a call can show whether
+    /// they are missing.
+    /// </summary>
     public IReadOnlyList<string> MissingRpcMethods { get; private init; } = [];
 
     /// <summary>True if the build distributes tips.</summary>
     public bool HasTips => Options.ContainsKey(TipOptions.Commission);
 
-    /// <summary>Returns the build that a node is prepared for. All builds of Agave need the same of a node.</summary>
+    /// <summary>Returns the build that a node is prepared for. All builds of Agave have the same node requirements.</summary>
     public static ClientBuild ForClient(ValidatorClient client) => client == ValidatorClient.Firedancer ? Firedancer : Agave;
 
     /// <summary>Returns the build that the spec names, or else guesses it from the image's name and tag.</summary>
@@ -140,7 +143,9 @@ internal sealed partial record ClientBuild(string Name, string Title)
     [GeneratedRegex("(harmonic|salsa)[^/]*$", RegexOptions.IgnoreCase)]
     private static partial Regex HarmonicImage();
 
-    /// <summary>Forks often keep "agave" in their names, and add their own to the repository or the tag.</summary>
+    /// <summary>
+    /// Matches only plain Agave images. Forks often keep "agave" in the image's name, but add their own name to the repository or the tag.
+    /// </summary>
     [GeneratedRegex(@"(^|/)agave(-validator)?(:(latest|v?[\d.]+(-(alpha|beta|rc)[\d.]*)?))?(@|$)")]
     private static partial Regex PlainAgaveImage();
 }

@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>The desired state of one cluster: cluster.yaml, read and checked, with every default filled in.</summary>
+/// <summary>The desired state of one cluster: cluster.yaml, parsed and validated, with every default filled in.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterSpec
 {
@@ -21,16 +21,16 @@ public sealed record ClusterSpec
     /// <summary>The endpoints that the cluster had before, oldest first, each as <c>https://host:port</c>.</summary>
     internal IReadOnlyList<string> PreviousEndpoints { get; init; } = [];
 
-    /// <summary>Where each control plane serves the Kubernetes API (Talos: constants.DefaultControlPlanePort).</summary>
+    /// <summary>The port on which each control plane serves the Kubernetes API (Talos: constants.DefaultControlPlanePort).</summary>
     internal const int ApiServerPort = 6443;
 
-    /// <summary>The operator knows that the endpoint is the address of one control plane among several.</summary>
+    /// <summary>True if the operator accepts that the endpoint is the address of only one of several control planes.</summary>
     public bool AllowSingleEndpoint { get; init; }
 
     /// <summary>Control planes get no taint, so that any pod may run there.</summary>
     internal bool AllowsSchedulingOnControlPlanes { get; init; }
 
-    /// <summary>Runs may apply the minor after the last known one of Talos, Kubernetes and Cilium.</summary>
+    /// <summary>True if runs may apply a Talos, Kubernetes or Cilium version that is one minor version newer than Slipway knows.</summary>
     internal bool AllowsNewerVersions { get; init; }
 
     public required ReleaseVersion Talos { get; init; }
@@ -39,7 +39,8 @@ public sealed record ClusterSpec
     public string? InstallerImage { get; init; }
 
     /// <summary>
-    /// Path of an installer's archive that is sent to nodes after their install, by Talos' API instead of a registry; null for none.
+    /// The path of an installer archive that nodes receive through the Talos API after installation, instead of pulling it from a registry;
+    /// null for none.
     /// </summary>
     public string? InstallerArchive { get; init; }
 
@@ -48,12 +49,12 @@ public sealed record ClusterSpec
 
     internal const string DefaultInstallerFolder = "installers";
 
-    /// <summary>Host of the image factory that makes installers with kernel arguments and extensions in them.</summary>
+    /// <summary>The host of the image factory that builds installers with kernel arguments and extensions.</summary>
     public string ImageFactory { get; init; } = PublicFactory;
 
     internal const string PublicFactory = "factory.talos.dev";
 
-    /// <summary>The image factory's installers for SecureBoot.</summary>
+    /// <summary>True to use the image factory's Secure Boot installers.</summary>
     public bool SecureBoot { get; init; }
 
     /// <summary>True if there is no spec file, and these values only describe the running cluster.</summary>
@@ -62,7 +63,7 @@ public sealed record ClusterSpec
     /// <summary>Variables for the config patches of all nodes.</summary>
     internal IReadOnlyDictionary<string, Variable> Variables { get; init; } = ReadOnlyDictionary<string, Variable>.Empty;
 
-    /// <summary>Files with further <see cref="Variables"/>, each with the line that names it.</summary>
+    /// <summary>Files with more <see cref="Variables"/>, each with the line of cluster.yaml that lists it.</summary>
     internal IReadOnlyList<(string Path, int Line)> VariableFiles { get; init; } = [];
 
     /// <summary>The reboot mode of nodes that do not set their own.</summary>
@@ -71,23 +72,23 @@ public sealed record ClusterSpec
     /// <summary>System extensions on every node, as <c>vendor/name</c>.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
-    /// <summary>Extensions, by the name that nodes show, that an upgrade may drop.</summary>
+    /// <summary>Extensions that an upgrade may remove, by the names that nodes report.</summary>
     public IReadOnlyList<string> DropExtensions { get; init; } = [];
 
-    /// <summary>Names of kernel arguments that an upgrade may take from a node.</summary>
+    /// <summary>Names of the kernel arguments that an upgrade may remove.</summary>
     internal IReadOnlyList<string> DropKernelArgs { get; init; } = [];
 
-    /// <summary>Declared profiles by name. Nodes carry their own under <see cref="NodeSpec.Layout"/>.</summary>
+    /// <summary>The declared profiles by name. Each node's resolved profile is in <see cref="NodeSpec.Layout"/>.</summary>
     public IReadOnlyDictionary<string, ProfileSpec> Profiles { get; init; } = new Dictionary<string, ProfileSpec>();
 
     public required ReleaseVersion Kubernetes { get; init; }
 
-    /// <summary>When nodes may go down; any time when there is none.</summary>
+    /// <summary>The times at which nodes may be disrupted. An empty list allows any time.</summary>
     public IReadOnlyList<MaintenanceWindow> MaintenanceWindows { get; init; } = [];
 
     public NetworkSpec Network { get; init; } = new();
 
-    /// <summary>In the order of the file, which is the order of the run.</summary>
+    /// <summary>The nodes in file order, which is also the order in which a run processes them.</summary>
     public required IReadOnlyList<NodeSpec> Nodes { get; init; }
 
     public BaseConfigSpec Configs { get; init; } = new();
@@ -95,7 +96,7 @@ public sealed record ClusterSpec
     /// <summary>Path of secrets.yaml, absolute or relative to cluster.yaml.</summary>
     public string SecretsFile { get; init; } = "secrets.yaml";
 
-    /// <summary>Patches for every node, then by role; applied before those of a node.</summary>
+    /// <summary>Config patches for all nodes. They are applied first, followed by the role's patches and then the node's.</summary>
     public IReadOnlyList<PatchRef> Patches { get; init; } = [];
 
     public IReadOnlyList<PatchRef> ControlPlanePatches { get; init; } = [];
@@ -119,17 +120,24 @@ public sealed record ClusterSpec
     /// <summary>The validator that the spec runs on a node; null for none.</summary>
     internal ValidatorSpec? ValidatorOn(string? node) => Validators.FirstOrDefault(validator => validator.Nodes.Contains(node));
 
-    /// <summary>The Talos that a node shall run: what it says itself, or the cluster's.</summary>
+    /// <summary>Returns a node's desired Talos version: its own setting, or else the cluster's.</summary>
     public ReleaseVersion TalosOf(NodeSpec node) => node.Talos ?? Talos;
 
-    /// <summary>Where the keys of the first two levels stand in cluster.yaml, such as <c>network.mtu</c>, for later findings.</summary>
+    /// <summary>
+    /// The line and column in cluster.yaml of each key in the first two levels, such as <c>network.mtu</c>, for later findings.
+    /// </summary>
     internal IReadOnlyDictionary<string, (int Line, int Column)> Places { get; init; } = new Dictionary<string, (int, int)>();
 
-    /// <summary>The node's network by its final config; by the keys of the spec while the files that it names are not read.</summary>
+    /// <summary>
+    /// Returns the node's network from its final machine config, or from the spec's keys if the patches and base config have not been read
+    /// yet.
+    /// </summary>
     internal NodeNetwork NetworkOf(NodeSpec node) =>
         node.FinalNetwork ?? DeclaredNetwork.Read(node, Network, classic: !TalosOf(node).IsAtLeast(1, 12));
 
-    /// <summary>The endpoint's address if no node has or raises it; null also for a DNS name.</summary>
+    /// <summary>
+    /// Returns the endpoint's address if it is neither a node's address nor a virtual IP. Returns null otherwise, and for a DNS name.
+    /// </summary>
     internal IPAddress? FindForeignEndpoint() =>
         IpText.TryParse(Endpoint.DnsSafeHost, out var address)
         && !ControlPlanes.Any(node => NetworkOf(node).VirtualIps.Contains(address))
@@ -137,16 +145,16 @@ public sealed record ClusterSpec
             ? address
             : null;
 
-    /// <summary>The name of the node that has each address.</summary>
+    /// <summary>Maps each address to the name of its node.</summary>
     public IReadOnlyDictionary<string, string> NamesByAddress() => NodeAddresses.Names(Nodes);
 
-    /// <summary>The nodes that have this address on one of their links. Several may, if a patch gives it to each.</summary>
+    /// <summary>Returns the nodes that have this address on a link. There can be several if a shared patch sets the address.</summary>
     public IReadOnlyList<NodeSpec> NodesWith(string address) => [.. Nodes.Where(node => NodeAddresses.List(node).Contains(address))];
 
-    /// <summary>The spec as one node sees it, with its own Talos and installer in the place of the cluster's.</summary>
+    /// <summary>Returns a copy in which the node's Talos version and installer replace the cluster's.</summary>
     public ClusterSpec For(NodeSpec node) => this with { Talos = TalosOf(node), InstallerImage = node.InstallerImage ?? InstallerImage };
 
-    /// <summary>The spec with another path for every installer's archive.</summary>
+    /// <summary>Returns a copy in which the function has mapped every installer archive path and the installer directory.</summary>
     public ClusterSpec WithArchives(Func<string, string> place)
     {
         return this with
@@ -166,7 +174,9 @@ public sealed record ClusterSpec
         string? Place(string? path) => path is null ? null : place(path);
     }
 
-    /// <summary>The spec with one Talos for all nodes; installers keep their repository and take the version as tag.</summary>
+    /// <summary>
+    /// Returns a copy in which all nodes have this Talos version. Installers keep their repository and get the version as their tag.
+    /// </summary>
     public ClusterSpec At(ReleaseVersion talos)
     {
         return this with { Talos = talos, InstallerImage = Retag(InstallerImage), Nodes = [.. Nodes.Select(Node)] };
@@ -187,7 +197,7 @@ public sealed record ClusterSpec
     public IEnumerable<NodeSpec> Workers => Nodes.Where(node => node.Role == NodeRole.Worker);
 }
 
-/// <summary>Where machine configs start from: null generates, else a path to a config that the user already has.</summary>
+/// <summary>The base machine configs by role. Each is the path of an existing config, or null to generate the config.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BaseConfigSpec
 {
@@ -199,11 +209,15 @@ public sealed record BaseConfigSpec
     internal ReleaseVersion? Contract { get; init; }
 }
 
-/// <summary>A patch in a file (path relative to cluster.yaml) or written out in the spec; exactly one is set.</summary>
-/// <param name="Line">Where in cluster.yaml it stands, for findings.</param>
+/// <summary>
+/// A config patch, either in a file (path relative to cluster.yaml) or inline in the spec. Exactly one of the two is set.
+/// </summary>
+/// <param name="Line">The patch's line in cluster.yaml, for findings.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PatchRef(string? Path, string? Inline, int Line)
 {
-    /// <summary>The inline patch with each value at its line and column of cluster.yaml; null when it was not read from one.</summary>
+    /// <summary>
+    /// The inline patch, formatted so that each value keeps its line and column from cluster.yaml; null if it was not read from that file.
+    /// </summary>
     public string? Placed { get; init; }
 }

@@ -2,27 +2,27 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Which CPUs do what. The sets do not overlap, except that the network may be left to the housekeeping CPUs.</summary>
+/// <summary>Assigns a node's CPUs to roles. The sets do not overlap, except that the network CPUs may be the housekeeping CPUs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CpuLayoutSpec
 {
-    /// <summary>Kernel threads, kubelet, container runtime and every pod that has no CPUs of its own.</summary>
+    /// <summary>The CPUs for kernel threads, the kubelet, the container runtime and all pods without exclusive CPUs.</summary>
     public required CpuSet Housekeeping { get; init; }
 
-    /// <summary>Interrupts of the NIC, packet processing and the XDP agent; the housekeeping CPUs when the spec names none.</summary>
+    /// <summary>The CPUs for NIC interrupts, packet processing and the XDP agent. Defaults to the housekeeping CPUs.</summary>
     public CpuSet Network
     {
         get => field ?? Housekeeping;
         init;
     }
 
-    /// <summary>Pods with whole CPUs of their own (Guaranteed QoS): the validator, which leaves a core to other pods.</summary>
+    /// <summary>The CPUs that Guaranteed pods can use exclusively. The validator uses them, but leaves one core to other pods.</summary>
     public required CpuSet Workload { get; init; }
 
-    /// <summary>The number of workload CPUs that the validator leaves to pods such as Jupiter's, in addition to that core.</summary>
+    /// <summary>The number of additional workload CPUs that the validator leaves to other pods, such as Jupiter's.</summary>
     internal int ForOtherPods { get; init; }
 
-    /// <summary>Every CPU that is spoken of.</summary>
+    /// <summary>All CPUs that the layout mentions.</summary>
     public CpuSet All => Housekeeping.Union(Network).Union(Workload);
 
     /// <summary>The NUMA node that NIC, network and workload CPUs belong to; null when it does not matter.</summary>
@@ -31,14 +31,14 @@ public sealed record CpuLayoutSpec
     public CpuIsolation Isolation { get; init; } = CpuIsolation.None;
 
     /// <summary>
-    /// nohz_full and rcu_nocbs on the workload CPUs. The kernel of Talos is built without both, so only an own kernel can have it.
+    /// True to set nohz_full and rcu_nocbs for the workload CPUs. Requires a custom kernel, because Talos' kernel is built without both.
     /// </summary>
     public bool Tickless { get; init; }
 
     /// <summary>cpufreq's governor; null leaves the kernel's default (schedutil).</summary>
     public string? Governor { get; init; }
 
-    /// <summary>Mode of amd_pstate or intel_pstate; null leaves the kernel's default.</summary>
+    /// <summary>The mode of amd_pstate or intel_pstate; null keeps the kernel's default.</summary>
     public FrequencyDriver? FrequencyDriver { get; init; }
 
     /// <summary>True keeps idle CPUs in C1, from where they wake within a microsecond or so.</summary>
@@ -48,18 +48,20 @@ public sealed record CpuLayoutSpec
     public bool WholeCores { get; init; }
 }
 
-/// <summary>How far the kernel keeps its own work off the workload CPUs.</summary>
+/// <summary>How strictly the kernel keeps its own work off the workload CPUs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CpuIsolation
 {
     None,
 
-    /// <summary>Interrupts that drivers spread by themselves stay away; the scheduler goes on balancing (isolcpus=managed_irq).</summary>
+    /// <summary>
+    /// Managed interrupts avoid the workload CPUs, but the scheduler still balances load across them (isolcpus=managed_irq).
+    /// </summary>
     Interrupts,
 
     /// <summary>
-    /// The scheduler leaves the CPUs alone too (isolcpus=managed_irq,domain). Threads that nobody pins then stay on one CPU,
-    /// all of them: only for programs that pin every thread, as Firedancer does.
+    /// The scheduler also stops balancing load across the workload CPUs (isolcpus=managed_irq,domain). All unpinned threads then stay on
+    /// one CPU, so use this only for programs that pin every thread, such as Firedancer.
     /// </summary>
     Full,
 }

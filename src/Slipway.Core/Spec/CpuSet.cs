@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
-#if XDP_AGENT // The node agent compiles this file too, and tests see both.
+#if XDP_AGENT // The XDP agent also compiles this file; tests see both copies.
 namespace Slipway.Agent.Affinity;
 
 #else
@@ -17,7 +17,7 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CpuSet : IEquatable<CpuSet>
 {
-    /// <summary>No kernel is built for more (x86 Kconfig, NR_CPUS_RANGE_END).</summary>
+    /// <summary>The maximum number of CPUs that a kernel can be built for (x86 Kconfig, NR_CPUS_RANGE_END).</summary>
     public const int Most = 8192;
 
     private readonly SortedSet<int> _cpus;
@@ -42,7 +42,7 @@ public sealed class CpuSet : IEquatable<CpuSet>
     /// <summary>
     /// Reads <c>0-3,8</c>: numbers and ascending ranges, without spaces, in any order and with repetitions.
     /// </summary>
-    /// <param name="most">All numbers must be below it.</param>
+    /// <param name="most">The exclusive upper limit for CPU numbers.</param>
     public static bool TryParse(string text, out CpuSet cpus, int most = Most)
     {
         var found = new SortedSet<int>();
@@ -62,7 +62,7 @@ public sealed class CpuSet : IEquatable<CpuSet>
         return true;
     }
 
-    /// <summary>The CPUs of folder names such as <c>cpu12</c>; other names are passed over.</summary>
+    /// <summary>Returns the CPUs in directory names such as <c>cpu12</c>. Other names are skipped.</summary>
     public static CpuSet Named(IEnumerable<string> names) =>
         new(
             names
@@ -70,11 +70,11 @@ public sealed class CpuSet : IEquatable<CpuSet>
                 .Where(number => number >= 0)
         );
 
-    /// <exception cref="FormatException">Not the list form.</exception>
+    /// <exception cref="FormatException">The text is not a CPU list.</exception>
     public static CpuSet Parse(string text) =>
         TryParse(text, out var cpus) ? cpus : throw new FormatException($"'{text}' is not a list of CPUs");
 
-    /// <summary>Hexadecimal, in groups of 32 CPUs with the highest first, as files under /sys take it.</summary>
+    /// <summary>Formats the set as a hexadecimal mask for files under /sys: groups of 32 CPUs, highest first.</summary>
     public string ToMask()
     {
         var groups = new uint[(_cpus.Count == 0 ? 0 : _cpus.Max / 32) + 1];

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Spec;
 
-/// <summary>The pods of 'slipway serve manifest', as network policies and drains know them.</summary>
+/// <summary>The namespace and label by which network policies and drains identify the pods from 'slipway serve manifest'.</summary>
 internal static class DaemonPods
 {
     public const string Namespace = "slipway-system";

@@ -10,11 +10,13 @@ public sealed record DaemonSpec
 
     public WorkerReinstall ReinstallWorkers { get; init; } = WorkerReinstall.AfterApproval;
 
-    /// <summary>True when it runs in pods, which policies and Talos' firewall then let reach the Talos API.</summary>
+    /// <summary>
+    /// True if the daemon runs in pods. The network policies and Talos' firewall then allow those pods to reach the Talos API.
+    /// </summary>
     public bool InCluster { get; init; }
 }
 
-/// <summary>Each allows all that the one before it allows.</summary>
+/// <summary>The daemon's repair policy. Each value allows everything that the previous value allows.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum DaemonPolicy
 {
@@ -24,7 +26,7 @@ public enum DaemonPolicy
     /// <summary>Makes the changes that disturb no running validator.</summary>
     Repair,
 
-    /// <summary>Also reboots and upgrades, in maintenance windows and behind the validator's gate.</summary>
+    /// <summary>Also reboots and upgrades nodes, during maintenance windows and only if the validator gate allows it.</summary>
     Manage,
 }
 

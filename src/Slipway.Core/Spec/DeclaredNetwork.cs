@@ -6,13 +6,15 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>What the keys of cluster.yaml say about a node's network. talos-patches writes this into the machine config.</summary>
+/// <summary>
+/// Derives a node's network from the keys of cluster.yaml. talos-patches writes the same network into the machine config.
+/// </summary>
 internal static class DeclaredNetwork
 {
-    /// <summary>Linux: IFNAMSIZ, without the final zero.</summary>
+    /// <summary>Linux's IFNAMSIZ, without the terminating null byte.</summary>
     public const int LongestLinkName = 15;
 
-    /// <summary>The picture of a node that has no patches and no base config.</summary>
+    /// <summary>Returns the network that the node has without any patches or base config.</summary>
     /// <param name="classic">True for machine.network.interfaces, false for the documents of Talos 1.12.</param>
     public static NodeNetwork Read(NodeSpec node, NetworkSpec network, bool classic)
     {
@@ -37,8 +39,9 @@ internal static class DeclaredNetwork
     }
 
     /// <summary>
-    /// The link for <see cref="NetworkSpec.VirtualIp"/>: the one whose network has that address. Where DHCP leaves this open, the private
-    /// link for an address of the private ranges, else the main one. Null on a worker, and without the key.
+    /// Chooses the link for <see cref="NetworkSpec.VirtualIp"/>: the link whose subnet contains the address. If DHCP hides the subnets, an
+    /// address in the private ranges goes on the private link, and any other on the main link. Returns null for a worker, or if the spec
+    /// has no virtual IP.
     /// </summary>
     public static (InterfaceSpec Interface, bool IsVlan)? VirtualIpPlace(NodeSpec node, NetworkSpec network)
     {
@@ -51,7 +54,7 @@ internal static class DeclaredNetwork
         var places =
             from link in node.Interfaces
             from keys in new ILinkAddressing?[] { link.Vlan, link }.OfType<ILinkAddressing>()
-            // A link beneath a VLAN has no DHCP.
+            // The parent link of a VLAN does not use DHCP.
             where keys is VlanSpec || (!node.SharesLink(link) && link is not { Vlan: not null, Addresses.Count: 0 })
             orderby new NetworkLink("", LinkKind.Nic) { Addresses = Parse(keys.Addresses), Routes = Routes(keys) }.IsNeighbor(
                 address
@@ -72,7 +75,10 @@ internal static class DeclaredNetwork
                     .Distinct(StringComparer.Ordinal),
             ];
 
-    /// <summary>Kubelet needs an address of each family of the services, in their order, even if the private network lacks it.</summary>
+    /// <summary>
+    /// Returns the kubelet's subnets. The kubelet needs an address for each family of the service CIDRs, in the same order, even if the
+    /// private network lacks that family.
+    /// </summary>
     public static IReadOnlyList<string> KubeletSubnets(NodeSpec node, NetworkSpec network) =>
         PrivateSubnets(node, network) is { Count: > 0 } subnets
             ?
@@ -83,7 +89,9 @@ internal static class DeclaredNetwork
             ]
             : [];
 
-    /// <summary>Linux refuses a gateway outside the link's networks until a route says that it is on the link.</summary>
+    /// <summary>
+    /// Lists a link's routes. A gateway outside the link's subnets first gets an on-link route, without which Linux rejects it.
+    /// </summary>
     public static IReadOnlyList<NetworkRoute> Routes(ILinkAddressing link)
     {
         var gateways = new[] { link.Gateway, link.Gateway6 }.OfType<string>().Select(IPAddress.Parse);
@@ -108,9 +116,9 @@ internal static class DeclaredNetwork
     }
 
     /// <summary>
-    /// The name of a VLAN's link. In the old form Talos makes it, and shortens every parent of more than 10 characters to four of them and
-    /// a hash (pkg/machinery/nethelpers/vlan.go). A document names the link itself: it takes Talos' name only where the plain one is too
-    /// long, because another name would make the link anew on running nodes.
+    /// Returns the name of a VLAN's link. With the classic config, Talos chooses the name, and shortens a parent of more than 10 characters
+    /// to four characters and a hash (pkg/machinery/nethelpers/vlan.go). A VLAN document sets the name itself, and is shortened only if the
+    /// plain name is too long, because a different name would recreate the link on running nodes.
     /// </summary>
     public static string VlanName(string parent, int id, bool classic)
     {

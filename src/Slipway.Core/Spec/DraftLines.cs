@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Lines of a commented YAML file; the comment of a key is its description in <see cref="ClusterKeys"/>.</summary>
+/// <summary>Builds a commented YAML file. Each key's comment is its description in <see cref="ClusterKeys"/>.</summary>
 internal sealed class DraftLines
 {
     private const int Width = 110;
@@ -15,11 +15,11 @@ internal sealed class DraftLines
 
     public void Blank() => _text.Append('\n');
 
-    /// <summary>A comment, wrapped; external text has been cleaned of control characters.</summary>
+    /// <summary>Appends a word-wrapped comment, with control characters escaped.</summary>
     public void Comment(int indent, string words)
     {
         var line = new StringBuilder();
-        // The words may be a machine's, and a line break would end the comment.
+        // The text may come from a machine, and a line break in it would end the comment.
         foreach (var word in PlainText.Escape(words.ReplaceLineEndings(" ")).Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (line.Length > 0 && indent + line.Length + word.Length + 3 > Width)
@@ -34,10 +34,10 @@ internal sealed class DraftLines
         Append(indent, "#" + line);
     }
 
-    /// <summary>The description of a key as a comment.</summary>
+    /// <summary>Appends a key's description as a comment.</summary>
     public void Explain(int indent, params ReadOnlySpan<string> keys) => Comment(indent, Find(keys).Description);
 
-    /// <summary>A key with the value that it has when it is left out.</summary>
+    /// <summary>Appends a key with its default value.</summary>
     public void Default(int indent, params ReadOnlySpan<string> keys) =>
         Append(indent, $"{keys[^1]}: {JsonNode.Parse(Find(keys).Default!)}");
 

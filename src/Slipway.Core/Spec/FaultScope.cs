@@ -1,8 +1,8 @@
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// The changes that an error in a spec can stop, as its <c>Stops</c> names them. A rule that is newer than a release must name one: a
-/// cluster may run with what it finds, and its spec must open.
+/// The values of a diagnostic's <c>Stops</c>, which limits an error to blocking changes to one part of the cluster. A rule added after a
+/// release must have a scope, because a running cluster may violate the rule and its spec must still load.
 /// </summary>
 internal static class FaultScope
 {
@@ -19,6 +19,6 @@ internal static class FaultScope
 
     public static string Validator(string? name) => $"validators.{name}";
 
-    /// <summary>For a command that judges a spec: what would stop a change is an error to it.</summary>
+    /// <summary>Turns a finding that would block a change into an error, for commands that validate a spec.</summary>
     public static Diagnostic AsError(Diagnostic finding) => finding.Stops is null ? finding : finding with { Severity = Severity.Error };
 }

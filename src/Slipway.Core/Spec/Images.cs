@@ -1,6 +1,6 @@
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>Where Talos takes images from (Talos pkg/machinery/constants/constants.go, pkg/images).</summary>
+/// <summary>The repositories from which Talos pulls its images (Talos pkg/machinery/constants/constants.go, pkg/images).</summary>
 internal static class Images
 {
     public const string Kubelet = "ghcr.io/siderolabs/kubelet";
@@ -13,12 +13,14 @@ internal static class Images
 
     public const string Proxy = "registry.k8s.io/kube-proxy";
 
-    /// <summary>Made for each Talos up to 1.13, with nothing added.</summary>
+    /// <summary>The stock installer, which is published for each Talos release up to 1.13.</summary>
     public const string PlainInstaller = "ghcr.io/siderolabs/installer";
 
     public static string At(string repository, ReleaseVersion version) => $"{repository}:{version}";
 
-    /// <summary>The same repository (a mirror, perhaps) at another version; a digest gives way to the tag.</summary>
+    /// <summary>
+    /// Returns the image in the same repository, which may be a mirror, with the version as its tag. Any digest is removed.
+    /// </summary>
     public static string Retag(string image, ReleaseVersion version) => At(Repository(image), version);
 
     /// <summary>An image's reference without its tag and digest.</summary>
@@ -30,7 +32,7 @@ internal static class Images
         return colon > repository.LastIndexOf('/') ? repository[..colon] : repository;
     }
 
-    /// <summary>By its tag; null for an image without one that is a version.</summary>
+    /// <summary>Returns the version in the image's tag; null if there is no tag or the tag is not a version.</summary>
     public static ReleaseVersion? VersionOf(string? image) =>
         image?.Split('@')[0] is { } name && ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) ? version : null;
 }

@@ -21,7 +21,7 @@ public sealed record InterfaceSpec : ILinkAddressing
     /// <summary>Link name such as <c>enp1s0</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Null takes the cluster's.</summary>
+    /// <summary>The link's MTU; null uses the cluster's MTU.</summary>
     public int? Mtu { get; init; }
 
     /// <summary>CIDR addresses; empty means DHCP.</summary>
@@ -30,7 +30,7 @@ public sealed record InterfaceSpec : ILinkAddressing
     /// <summary>Default gateway of either family.</summary>
     public string? Gateway { get; init; }
 
-    /// <summary>Default gateway for IPv6, beside one for IPv4.</summary>
+    /// <summary>The IPv6 default gateway, in addition to an IPv4 gateway.</summary>
     public string? Gateway6 { get; init; }
 
     public IReadOnlyList<RouteSpec> Routes { get; init; } = [];
@@ -40,12 +40,12 @@ public sealed record InterfaceSpec : ILinkAddressing
     /// <summary>Null when the interface is a NIC of the machine.</summary>
     public BondSpec? Bond { get; init; }
 
-    /// <summary>The CPUs that take the packets of a NIC with one queue; null leaves them to the CPU of its interrupt.</summary>
+    /// <summary>
+    /// The CPUs that process the packets of a single-queue NIC (RPS); null leaves them on the CPU that handles the interrupt.
+    /// </summary>
     internal CpuSet? RpsCpus { get; init; }
 
-    /// <summary>
-    /// The NICs beneath, as far as the spec names them: a member that is known by its MAC or PCI address has no name here.
-    /// </summary>
+    /// <summary>The names of the underlying NICs. Bond members that are selected by MAC or PCI address are omitted.</summary>
     public IReadOnlyList<string> Nics => Bond is null ? [Name] : [.. Bond.Members.Select(member => member.Name).OfType<string>()];
 }
 
@@ -54,7 +54,7 @@ public sealed record InterfaceSpec : ILinkAddressing
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VlanSpec(int Id, IReadOnlyList<string> Addresses, string? Gateway) : ILinkAddressing
 {
-    /// <summary>Default gateway for IPv6, beside one for IPv4.</summary>
+    /// <summary>The IPv6 default gateway, in addition to an IPv4 gateway.</summary>
     public string? Gateway6 { get; init; }
 
     public IReadOnlyList<RouteSpec> Routes { get; init; } = [];
@@ -72,22 +72,22 @@ public sealed record BondSpec
 {
     public const string DefaultMode = "802.3ad";
 
-    /// <summary>All by name, or none: Talos before 1.12 does not take both.</summary>
+    /// <summary>The bond's NICs. Either all or none are selected by name, because Talos before 1.12 does not accept a mix.</summary>
     public required IReadOnlyList<BondMember> Members { get; init; }
 
     public string Mode { get; init; } = DefaultMode;
 
-    /// <summary>slow or fast; null leaves the kernel's (slow). Of 802.3ad alone.</summary>
+    /// <summary>slow or fast; null keeps the kernel's default (slow). Applies only to 802.3ad.</summary>
     public string? LacpRate { get; init; }
 
-    /// <summary>Null leaves the kernel's (layer2).</summary>
+    /// <summary>The transmit hash policy; null keeps the kernel's default (layer2).</summary>
     public string? XmitHashPolicy { get; init; }
 
-    /// <summary>Milliseconds between two looks at the members' carriers.</summary>
+    /// <summary>The interval between link checks of the members, in milliseconds.</summary>
     public int Miimon { get; init; } = 100;
 }
 
-/// <summary>A NIC by exactly one of its marks.</summary>
+/// <summary>A NIC, identified by exactly one of name, MAC address and PCI address.</summary>
 /// <param name="Mac">Permanent address, lower case.</param>
 /// <param name="Pci">Address on the bus, such as <c>0000:81:00.0</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

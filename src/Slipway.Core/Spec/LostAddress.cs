@@ -3,7 +3,10 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>A node's address that its config replaces by a static one of the same network, so that no NAT explains the two.</summary>
+/// <summary>
+/// Describes a node that would lose its address, because its config sets a different static address in the same subnet. A NAT cannot
+/// explain two addresses in one subnet.
+/// </summary>
 internal sealed record LostAddress(NodeSpec Node, NetworkLink Link, IPAddress Static)
 {
     public string Problem => $"{Node.Name} would be unreachable at {Node.Address}, because its config gives it {Static} instead";

@@ -3,7 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// A time that returns every week, as <c>Sat,Sun 02:00-06:00 Europe/Berlin</c>. One that ends before it begins ends the next day.
+/// A weekly time window, such as <c>Sat,Sun 02:00-06:00 Europe/Berlin</c>. If the end time is before the start time, the window ends on the
+/// next day.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MaintenanceWindow
@@ -23,7 +24,7 @@ public sealed class MaintenanceWindow
         _zone = zone;
     }
 
-    /// <summary>Null for another form, and for a time zone that this machine does not know.</summary>
+    /// <summary>Parses a window. Returns null for invalid text, or for a time zone that this machine does not know.</summary>
     public static MaintenanceWindow? Read(string text)
     {
         if (WindowText.Parse(text) is not ({ } days, var (start, end), { } zone))
@@ -36,12 +37,12 @@ public sealed class MaintenanceWindow
 
     public bool Contains(DateTimeOffset time) => Starts(time, -1).Any(start => start <= time && time < EndOf(start));
 
-    /// <summary>When it next begins, by its own zone's clock.</summary>
+    /// <summary>Returns the window's next start, in the window's time zone.</summary>
     public DateTimeOffset NextStart(DateTimeOffset time) => Starts(time, 0).First(start => start > time);
 
     public override string ToString() => _text;
 
-    /// <summary>In order, from some days before the time on, for more than a week.</summary>
+    /// <summary>Lists the window's starts over nine days, beginning <paramref name="first"/> days after the given time.</summary>
     private IEnumerable<DateTimeOffset> Starts(DateTimeOffset time, int first) =>
         Enumerable
             .Range(first, 9)
@@ -49,14 +50,14 @@ public sealed class MaintenanceWindow
             .Where(date => _days.Contains(date.DayOfWeek))
             .Select(date => OnClock(date + _start));
 
-    /// <summary>By the clock on the wall: in the night in which clocks change, a window is an hour longer or shorter.</summary>
+    /// <summary>Returns the end in wall-clock time, so a window is an hour longer or shorter when daylight saving time changes.</summary>
     private DateTimeOffset EndOf(DateTimeOffset start) => OnClock(start.Date + _start + _length);
 
     private DateTimeOffset OnClock(DateTime local)
     {
         while (_zone.IsInvalidTime(local))
         {
-            // The hour that a clock leaps over.
+            // Skip the hour that does not exist when daylight saving time begins.
             local = local.AddMinutes(30);
         }
 

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// The settings of a machine config, beside its links, that decide which addresses a node has and uses (Talos:
+/// The machine config settings, other than links, that determine which addresses a node has and uses (Talos:
 /// internal/app/machined/pkg/controllers, k8s/nodeip_config.go, etcd/spec.go and network/node_address.go).
 /// </summary>
 internal sealed record NetworkSettings
@@ -21,7 +21,7 @@ internal sealed record NetworkSettings
 
     public IReadOnlyList<string> KubeletSubnets { get; init; } = [];
 
-    /// <summary>Where etcd advertises itself.</summary>
+    /// <summary>The subnets from which etcd chooses its advertised addresses.</summary>
     public IReadOnlyList<string> EtcdSubnets { get; init; } = [];
 
     public IReadOnlyList<string> PodCidrs { get; init; } = [];
@@ -31,18 +31,20 @@ internal sealed record NetworkSettings
     /// <summary>True for nodeAddressSortAlgorithm v2.</summary>
     public bool PrefersLongerPrefix { get; init; }
 
-    /// <summary>Without subnets of its own, kubelet takes an address of each family that services have.</summary>
+    /// <summary>
+    /// The subnets from which the kubelet chooses its addresses. By default, it uses one address for each family of the service CIDRs.
+    /// </summary>
     public IEnumerable<string> KubeletFilter => KubeletSubnets.Count > 0 ? KubeletSubnets : ServiceCidrs.Select(WholeFamily);
 
     public static string WholeFamily(string range) => range.Contains(':', StringComparison.Ordinal) ? "::/0" : "0.0.0.0/0";
 
-    /// <summary>Reads a CIDR, or an address as a range of one. Null for other text.</summary>
+    /// <summary>Parses a CIDR, or an address as a single-address CIDR. Returns null for other text.</summary>
     public static Cidr? ParseRange(string? text) =>
         Cidr.TryParse(text ?? "", out var range) ? range
         : IpText.TryParse(text ?? "", out var address) ? Cidr.Host(address)
         : null;
 
-    /// <summary>The addresses that can be the node's, in the order in which services prefer them: IPv4 first, then the lowest.</summary>
+    /// <summary>Returns the possible node addresses in Talos' order of preference: IPv4 first, then the lowest.</summary>
     public IEnumerable<IPAddress> Sort(IEnumerable<Cidr> addresses)
     {
         var inner = PodCidrs.Concat(ServiceCidrs).Select(ParseRange).OfType<Cidr>().ToList();

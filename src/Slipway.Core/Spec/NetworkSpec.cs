@@ -42,7 +42,9 @@ public sealed record NetworkSpec
     /// <summary>Networks of operators. Always allowed, except on the validator's UDP ports; empty causes a warning.</summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
-    /// <summary>Where etcd, kubelet and Cilium take their address; empty for the networks of each node's private interface.</summary>
+    /// <summary>
+    /// The networks from which etcd, the kubelet and Cilium choose their address; empty uses the networks of each node's private interface.
+    /// </summary>
     public IReadOnlyList<string> PrivateCidrs { get; init; } = [];
 
     /// <summary>The address that Talos moves between the control planes; null for none.</summary>
@@ -53,6 +55,8 @@ public sealed record NetworkSpec
     /// <summary>MTU of the nodes' network, 9000 unless the spec says otherwise.</summary>
     public int Mtu { get; init; } = 9000;
 
-    /// <summary>For nodes behind routers. Cilium's routing and load balancing follow from it.</summary>
+    /// <summary>
+    /// The tunnel protocol, for nodes with routers between them. It determines Cilium's routing and load balancing modes.
+    /// </summary>
     public TunnelProtocol Tunnel { get; init; } = TunnelProtocol.None;
 }

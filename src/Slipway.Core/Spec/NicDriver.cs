@@ -1,7 +1,7 @@
 namespace Slipway.Core.Doctor;
 
 /// <summary>
-/// Says what the driver of a NIC needs and refuses. 'init', 'validate', the checks of nodes and the rehearsed NICs all read this table.
+/// The requirements and limits of a NIC driver. 'init', 'validate', the node checks and the simulated NICs all use this table.
 /// </summary>
 internal sealed record NicDriver(string Name)
 {
@@ -9,8 +9,8 @@ internal sealed record NicDriver(string Name)
     private const string HardwareGro = "rx-gro-hw";
 
     /// <summary>
-    /// The comments name functions of Linux 6.12. Talos' own image has no firmware files: the extensions are those of
-    /// siderolabs/extensions, in the folders firmware and drivers.
+    /// The known drivers. The comments cite functions in Linux 6.12. Talos' stock image has no firmware files, so they come from
+    /// siderolabs/extensions, in the directories firmware and drivers.
     /// </summary>
     private static readonly NicDriver[] s_all =
     [
@@ -85,10 +85,10 @@ internal sealed record NicDriver(string Name)
         new NicDriver("r8169").Needing(WithoutFirmware.Unpatched, "realtek-firmware"),
     ];
 
-    /// <summary>Up to this MTU, each driver for jumbo frames takes an XDP program that has no support for fragments.</summary>
+    /// <summary>Up to this MTU, every driver that supports XDP fragments also accepts a program without fragment support.</summary>
     public static int SafeMtuWithoutFragments { get; } = s_all.Where(driver => driver.Xdp?.Frags == true).Min(driver => driver.Xdp!.MaxMtu);
 
-    /// <summary>Above this MTU, no driver takes such a program.</summary>
+    /// <summary>Above this MTU, no driver accepts an XDP program without fragment support.</summary>
     public static int LargestMtuWithoutFragments { get; } = s_all.Max(driver => driver.Xdp?.MaxMtu ?? 0);
 
     /// <summary>Null when the driver has no native XDP.</summary>
@@ -99,10 +99,10 @@ internal sealed record NicDriver(string Name)
 
     public WithoutFirmware Otherwise { get; private init; }
 
-    /// <summary>The driver counts the packets that found its ring full here.</summary>
+    /// <summary>The counter in which the driver reports packets that were lost because its RX ring was full.</summary>
     public LossCounter FullRing { get; private init; }
 
-    /// <summary>The number of queues cannot change while this kernel module is loaded. Talos has the module since that release.</summary>
+    /// <summary>The kernel module that prevents changing the number of queues, and the first Talos release that includes it.</summary>
     public (string Module, ReleaseVersion Since)? QueuesLockedBy { get; private init; }
 
     /// <summary>The size of the rings cannot change while a program uses zero copy.</summary>
@@ -111,7 +111,9 @@ internal sealed record NicDriver(string Name)
     /// <summary>The driver turns the excluded offloads off for XDP, so only a config that turns them on is in conflict.</summary>
     public bool TurnsOffloadsOff { get; private init; }
 
-    /// <summary>At an MTU that needs fragments, even the headers lie in one. The kernel cannot redirect such a frame.</summary>
+    /// <summary>
+    /// True if the packet headers are also stored in a fragment when the MTU requires fragments. The kernel cannot redirect such a frame.
+    /// </summary>
     public bool PutsHeadersInFragments { get; private init; }
 
     /// <summary>Counts the free TX queues that XDP needs; null when it needs none.</summary>
@@ -127,14 +129,14 @@ internal sealed record NicDriver(string Name)
 
     private bool LacksZeroCopy { get; init; }
 
-    /// <summary>Returns null for a driver of which nothing is known.</summary>
+    /// <summary>Returns null for an unknown driver.</summary>
     public static NicDriver? Find(string? name) => Array.Find(s_all, driver => driver.Name == name);
 
-    /// <summary>Names the drivers that cannot run XDP while an offload is on.</summary>
+    /// <summary>Lists the drivers that cannot run XDP while the offload is on.</summary>
     public static IReadOnlyList<string> ListExcluding(string offload) =>
         [.. s_all.Where(driver => driver.ExcludedOffloads.Contains(offload)).Select(driver => driver.Name)];
 
-    /// <summary>Lists why the driver would not run a program as native XDP; nothing when it would.</summary>
+    /// <summary>Lists the reasons why the driver would reject a program as native XDP; empty if it accepts the program.</summary>
     public IEnumerable<NicRefusal> FindXdpRefusals(NicSetup setup, XdpProgram program)
     {
         if (Xdp is null || (program == XdpProgram.ZeroCopy && LacksZeroCopy))
@@ -182,7 +184,7 @@ internal sealed record NicDriver(string Name)
         }
     }
 
-    /// <summary>Says why the driver would keep its number of queues; null when a config can change it.</summary>
+    /// <summary>Returns why the driver would refuse to change its number of queues; null if a config can change it.</summary>
     public NicRefusal? FindQueueRefusal(ReleaseVersion talos, IEnumerable<string> kernelArguments)
     {
         if (QueuesLockedBy is null)
@@ -217,14 +219,14 @@ internal sealed record NicDriver(string Name)
         };
 }
 
-/// <summary>Describes a NIC and its machine, as far as a driver looks at them before it takes an XDP program.</summary>
+/// <summary>The properties of a NIC and its machine that a driver checks before it accepts an XDP program.</summary>
 /// <param name="Cpus">The kernel's possible CPUs; 0 when unknown.</param>
 internal sealed record NicSetup(int Mtu, int Cpus)
 {
     /// <summary>The offloads that are on, by the kernel's names.</summary>
     public IReadOnlyList<string> Offloads { get; init; } = [];
 
-    /// <summary>The keys are those of EthernetConfig.</summary>
+    /// <summary>The channel counts, with the same keys as Talos' EthernetConfig.</summary>
     public IReadOnlyDictionary<string, int> Channels { get; init; } = new Dictionary<string, int>();
 
     public bool HasVirtualFunctions { get; init; }
@@ -238,34 +240,34 @@ internal sealed record NicRefusal(string Reason, string Fix, bool IsCertain = tr
 
 internal enum XdpProgram
 {
-    /// <summary>The program takes frames that span pages, as the packet filter does, and Cilium since 1.19.</summary>
+    /// <summary>The program accepts frames that span several pages, as Slipway's filter and Cilium 1.19 or later do.</summary>
     WithFragments,
 
     WithoutFragments,
 
-    /// <summary>This is Agave's program, which has no support for fragments either (xdp/src/program.rs).</summary>
+    /// <summary>Agave's zero-copy program, which also lacks fragment support (xdp/src/program.rs).</summary>
     ZeroCopy,
 }
 
 internal enum LossCounter
 {
-    /// <summary>This column of /proc/net/dev is the sum of rx_missed_errors and rx_dropped.</summary>
+    /// <summary>The 'drop' column of /proc/net/dev, which is the sum of rx_missed_errors and rx_dropped.</summary>
     Drop,
 
-    /// <summary>This is the column fifo of /proc/net/dev.</summary>
+    /// <summary>The 'fifo' column of /proc/net/dev.</summary>
     Fifo,
 
-    /// <summary>Without pause frames only 'ethtool -S' shows the loss, and Talos' API does not serve that.</summary>
+    /// <summary>Without pause frames, only 'ethtool -S' shows the loss, and the Talos API does not expose those counters.</summary>
     EthtoolOnly,
 
-    /// <summary>Only the hypervisor sees the loss. The column drop has the packets that the filter dropped.</summary>
+    /// <summary>Only the hypervisor sees the loss. The 'drop' column counts the packets that the filter dropped.</summary>
     HostOnly,
 }
 
-/// <summary>Says how a NIC behaves without its driver's extensions.</summary>
+/// <summary>How a NIC behaves without its driver's extensions.</summary>
 internal enum WithoutFirmware
 {
-    /// <summary>The NIC works, without its maker's later fixes.</summary>
+    /// <summary>The NIC works, but without the vendor's later firmware fixes.</summary>
     Unpatched,
 
     /// <summary>The NIC has one queue and refuses XDP (Linux: ice_main.c, ice_xdp_safe_mode).</summary>

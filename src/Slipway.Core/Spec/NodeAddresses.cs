@@ -1,11 +1,10 @@
 namespace Slipway.Core.Spec;
 
-/// <summary>Where packets of nodes come from: what firewall, policies and filter must let in.</summary>
+/// <summary>Lists the nodes' source addresses, which the firewall, the network policies and the XDP filter must allow.</summary>
 internal static class NodeAddresses
 {
     /// <summary>
-    /// The <see cref="NodeNetwork.Sources"/> of the nodes, in the order of the addresses: two specs that list the same nodes in another
-    /// order are no change.
+    /// Returns the <see cref="NodeNetwork.Sources"/> of the nodes, sorted so that reordering the nodes in the spec causes no change.
     /// </summary>
     public static IReadOnlyList<string> Collect(IEnumerable<NodeSpec> nodes) =>
         [
@@ -15,7 +14,9 @@ internal static class NodeAddresses
                 .OrderBy(range => Cidrs.SortKey(range.Split('/')[0]), StringComparer.Ordinal),
         ];
 
-    /// <summary>The address of the node's Talos API, then the static ones by which etcd, Kubernetes and Hubble may know it.</summary>
+    /// <summary>
+    /// Lists the address of the node's Talos API, followed by the static addresses that etcd, Kubernetes and Hubble may use for it.
+    /// </summary>
     public static IEnumerable<string> List(NodeSpec node) =>
         Network(node)
             .Links.Where(link => link.Kind != LinkKind.Inner)
@@ -23,10 +24,12 @@ internal static class NodeAddresses
             .Select(own => $"{own.Address}")
             .Prepend(node.Address);
 
-    /// <summary>The name of the node that has each address.</summary>
+    /// <summary>Maps each address to the name of its node.</summary>
     public static Dictionary<string, string> Names(IEnumerable<NodeSpec> nodes) =>
         nodes.SelectMany(node => List(node).Select(address => (address, node.Name))).DistinctBy(pair => pair.address).ToDictionary();
 
-    /// <summary>Static addresses do not depend on the cluster's settings.</summary>
+    /// <summary>
+    /// Returns the node's network. Default cluster settings are sufficient, because static addresses do not depend on them.
+    /// </summary>
     private static NodeNetwork Network(NodeSpec node) => node.FinalNetwork ?? DeclaredNetwork.Read(node, new NetworkSpec(), classic: false);
 }

@@ -5,15 +5,15 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// The picture of one node's network: links, addresses, routes, and the addresses that kubelet, Cilium and etcd choose. Of what DHCP gives,
-/// a config tells nothing; only the address at which the node is reached is known.
+/// A model of one node's network: links, addresses, routes, and the addresses that the kubelet, Cilium and etcd choose. DHCP leases are
+/// unknown, except for the address at which the node is reached.
 /// </summary>
 internal sealed class NodeNetwork
 {
-    /// <summary>The addresses that services choose from, in Talos' order.</summary>
+    /// <summary>The addresses that the kubelet and etcd choose from, in Talos' order.</summary>
     private readonly IReadOnlyList<IPAddress> _candidates;
 
-    /// <param name="address">Where the Talos API answers; may be a DNS name.</param>
+    /// <param name="address">The address of the node's Talos API, which may be a DNS name.</param>
     public NodeNetwork(IReadOnlyList<NetworkLink> links, NetworkSettings settings, string address)
     {
         Links = links;
@@ -42,7 +42,9 @@ internal sealed class NodeNetwork
 
     public NetworkSettings Settings { get; }
 
-    /// <summary>Whether CoreDNS asks the node's own resolver; null when no config was read, and Slipway's own patch decides.</summary>
+    /// <summary>
+    /// Whether CoreDNS forwards to the node's resolver. Null if no config was read, in which case Slipway's own patch decides.
+    /// </summary>
     public bool? ForwardsDnsToHost { get; init; }
 
     /// <summary>The node's addresses in Kubernetes, at most one for each family. Cilium uses them too. Empty when unknown.</summary>
@@ -55,11 +57,12 @@ internal sealed class NodeNetwork
     public NetworkLink? ClusterLink { get; }
 
     /// <summary>
-    /// Each address that other nodes may see, as a range of one. Where kubelet or etcd wait for a lease in a subnet, that subnet.
+    /// The source addresses that other nodes may see, as single-address CIDRs. If the kubelet or etcd uses an unknown DHCP lease, its whole
+    /// subnet is included.
     /// </summary>
     public IReadOnlyList<string> Sources { get; }
 
-    /// <summary>True when a link that is configured for DHCP has another address than the one at which the node is reached.</summary>
+    /// <summary>True if a link may have a DHCP lease other than the address at which the node is reached.</summary>
     public bool HasUnknownLease { get; }
 
     /// <summary>True when the node may have more addresses and routes than <see cref="Links"/> shows.</summary>
@@ -75,7 +78,7 @@ internal sealed class NodeNetwork
 
     public NetworkLink? LinkWith(IPAddress address) => Links.FirstOrDefault(link => link.Addresses.Any(own => own.Address.Equals(address)));
 
-    /// <summary>The MTU that the config gives a link; null when it gives none. The members of a bond get that of the bond.</summary>
+    /// <summary>Returns the MTU that the config sets for a link, or null. Bond members inherit the bond's MTU.</summary>
     public int? MtuOf(string name) =>
         Links.FirstOrDefault(link => link.Kind == LinkKind.Bond && link.Lower.Contains(name))?.Mtu
         ?? Links.FirstOrDefault(link => link.Name == name)?.Mtu;
@@ -89,7 +92,7 @@ internal sealed class NodeNetwork
             .Select(way => ((NetworkLink, IPAddress?)?)(way.Link, way.Route.Gateway))
             .FirstOrDefault();
 
-    /// <summary>Whether an address is reached without a router; null when DHCP decides.</summary>
+    /// <summary>Whether an address is reachable without a router; null if that depends on DHCP.</summary>
     public bool? IsOnLink(IPAddress other) =>
         RouteTo(other) switch
         {
@@ -98,7 +101,10 @@ internal sealed class NodeNetwork
             _ => Links.Any(link => link.UsesDhcp) ? null : false,
         };
 
-    /// <summary>Applies a list as Talos does: each subnet adds the addresses in it, or with <c>!</c> takes them away again.</summary>
+    /// <summary>
+    /// Filters the node's addresses as Talos does: each subnet adds the addresses that it contains, and a subnet with <c>!</c> removes
+    /// them.
+    /// </summary>
     public IReadOnlyList<IPAddress> Filter(IEnumerable<string> subnets)
     {
         var chosen = new List<IPAddress>();
@@ -136,7 +142,10 @@ internal sealed class NodeNetwork
         return [.. ranges.Select(range => $"{range}").Distinct(StringComparer.Ordinal)];
     }
 
-    /// <summary>Lists the subnets in which a service has only a DHCP address. Wide public subnets would admit unknown senders.</summary>
+    /// <summary>
+    /// Lists the subnets in which the kubelet or etcd has only a DHCP address. Wide public subnets are omitted, because they would admit
+    /// unknown senders.
+    /// </summary>
     private List<Cidr> LeaseRanges(IReadOnlyList<string> subnets, IReadOnlyList<IPAddress> chosen)
     {
         if (!HasUnknownLease && !Settings.HasDefaultDhcp)
@@ -164,17 +173,17 @@ internal enum LinkKind
     Bridge,
     WireGuard,
 
-    /// <summary>Loopback, dummy, veth, VRF: an address on it reaches nobody by itself.</summary>
+    /// <summary>A loopback, dummy, veth or VRF link, which has no connection to other machines by itself.</summary>
     Inner,
 }
 
 /// <param name="Name">The kernel's name, unless <see cref="IsSelected"/>.</param>
 internal sealed record NetworkLink(string Name, LinkKind Kind)
 {
-    /// <summary>True when an alias or a device selector finds the link: only the machine knows its name.</summary>
+    /// <summary>True if the link is selected by an alias or a device selector, so only the machine knows its name.</summary>
     public bool IsSelected { get; init; }
 
-    /// <summary>Null when nothing sets it.</summary>
+    /// <summary>The MTU; null if the config does not set it.</summary>
     public int? Mtu { get; init; }
 
     public IReadOnlyList<Cidr> Addresses { get; init; } = [];
@@ -188,10 +197,10 @@ internal sealed record NetworkLink(string Name, LinkKind Kind)
 
     public IReadOnlyList<IPAddress> VirtualIps { get; init; } = [];
 
-    /// <summary>True when Talos asks the hoster to route the virtual IPs, so that they need no L2 network.</summary>
+    /// <summary>True if Talos moves the virtual IPs through the hosting provider's API, so they need no L2 network.</summary>
     public bool MovesVipByApi { get; init; }
 
-    /// <summary>The parent of a VLAN, or the members of a bond or bridge, as far as they have names.</summary>
+    /// <summary>The parent of a VLAN, or the named members of a bond or bridge.</summary>
     public IReadOnlyList<string> Lower { get; init; } = [];
 
     public int? VlanId { get; init; }
@@ -205,7 +214,7 @@ internal sealed record NetworkLink(string Name, LinkKind Kind)
 
     public IEnumerable<NetworkRoute> AllRoutes => Addresses.Select(own => new NetworkRoute(own.Network, null)).Concat(Routes);
 
-    /// <summary>True when a router at this address can be used without another router.</summary>
+    /// <summary>True if the address is directly reachable on this link, and can therefore be a gateway.</summary>
     public bool IsNeighbor(IPAddress address) =>
         address.IsIPv6LinkLocal || AllRoutes.Any(route => route.Gateway is null && route.Destination.Contains(address));
 }

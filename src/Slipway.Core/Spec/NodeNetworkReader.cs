@@ -7,8 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Reads a node's network from its machine config: machine.network.interfaces and the documents of Talos 1.12, which may stand side by
-/// side (Talos: internal/app/machined/pkg/controllers/network, the files *_config.go). Skips values that Talos would refuse.
+/// Reads a node's network from its machine config: machine.network.interfaces and the documents of Talos 1.12, which can be combined
+/// (Talos: internal/app/machined/pkg/controllers/network, the files *_config.go). Skips values that Talos would reject.
 /// </summary>
 internal static partial class NodeNetworkReader
 {
@@ -24,7 +24,7 @@ internal static partial class NodeNetworkReader
         ["VRFConfig"] = LinkKind.Inner,
     };
 
-    /// <param name="address">Where the node's Talos API answers.</param>
+    /// <param name="address">The address of the node's Talos API.</param>
     public static NodeNetwork Read(IReadOnlyList<ConfigDocument> documents, string address)
     {
         var legacy = documents.FirstOrDefault(document => document.IsLegacy)?.Root;
@@ -47,7 +47,9 @@ internal static partial class NodeNetworkReader
         };
     }
 
-    /// <summary>The virtual IPs that a config or a strategic patch puts on a link. None for any other text.</summary>
+    /// <summary>
+    /// Returns the virtual IPs that a config or a strategic merge patch assigns to links. Returns nothing for any other text.
+    /// </summary>
     public static IEnumerable<IPAddress> ReadVirtualIps(string text) =>
         text.Contains("vip", StringComparison.OrdinalIgnoreCase)
             ? Read(MachineConfigText.Parse("config", text, new List<Diagnostic>()), "")
@@ -55,11 +57,11 @@ internal static partial class NodeNetworkReader
                 .SelectMany(link => link.VirtualIps)
             : [];
 
-    /// <summary>One such document ends the default DHCP on all links (Talos: container.go, RunDefaultDHCPOperators).</summary>
+    /// <summary>True if the document disables the default DHCP on all links (Talos: container.go, RunDefaultDHCPOperators).</summary>
     public static bool EndsDefaultDhcp(ConfigDocument document) =>
         s_kinds.ContainsKey(document.Kind) || document.Kind is "DHCPv4Config" or "DHCPv6Config";
 
-    /// <summary>False for a patch that cannot change the picture: it names nothing that is read here, and takes nothing away.</summary>
+    /// <summary>False if a patch cannot change the node's network, because it mentions no relevant key and deletes nothing.</summary>
     public static bool MayChange(string patch) => NetworkWords().IsMatch(patch);
 
     private static NetworkSettings ReadSettings(IReadOnlyList<ConfigDocument> documents)
@@ -95,7 +97,9 @@ internal static partial class NodeNetworkReader
                 : legacy.FindPath(old);
     }
 
-    /// <summary>Kubelet's own flag goes before the subnets (Talos: controllers/k8s/kubelet_spec.go).</summary>
+    /// <summary>
+    /// Parses the kubelet's node-ip flag, which takes precedence over the subnets (Talos: controllers/k8s/kubelet_spec.go).
+    /// </summary>
     private static List<string> NodeIps(YamlNode? flag) =>
         [
             .. (flag.Text() ?? string.Join(',', flag.Texts()))
@@ -173,7 +177,7 @@ internal static partial class NodeNetworkReader
         };
     }
 
-    /// <summary>Reads the keys that both forms have.</summary>
+    /// <summary>Reads the keys that the legacy interfaces and the link documents have in common.</summary>
     private static NetworkLink Link(string name, LinkKind kind, YamlMappingNode map) =>
         new(name, name == "lo" ? LinkKind.Inner : kind)
         {
@@ -202,7 +206,10 @@ internal static partial class NodeNetworkReader
             : null;
     }
 
-    /// <summary>A document that only refers to a link, such as that for DHCP, takes it for a NIC.</summary>
+    /// <summary>
+    /// Merges two entries for the same link. Any other kind overrides Nic, which is only the default for a document that refers to a link,
+    /// such as a DHCP document.
+    /// </summary>
     private static NetworkLink Merge(NetworkLink first, NetworkLink second) =>
         first with
         {
@@ -218,7 +225,7 @@ internal static partial class NodeNetworkReader
             Lower = [.. first.Lower.Union(second.Lower)],
         };
 
-    /// <summary>An alias that ends with <c>%d</c> numbers all links that it finds.</summary>
+    /// <summary>True if the name matches the alias. An alias that ends with <c>%d</c> gives each matching link a number.</summary>
     private static bool IsAlias(string name, string alias) =>
         name == alias || (alias.EndsWith("%d", StringComparison.Ordinal) && name.TrimEnd("0123456789".ToCharArray()) == alias[..^2]);
 
@@ -227,7 +234,10 @@ internal static partial class NodeNetworkReader
     private static int? Number(YamlNode? node) =>
         int.TryParse(node.Text(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0 ? number : null;
 
-    /// <summary>The last words are those of deletions and JSON patches, and escapes, which can spell any key.</summary>
+    /// <summary>
+    /// Matches the keys that affect the network. The last alternatives match deletions, JSON patches, and escape sequences, which can spell
+    /// any key.
+    /// </summary>
     [GeneratedRegex(
         @"interfaces|[sS]ubnet|node-ip|SortAlgorithm|kubespan|(Link|Alias|VLAN|Bond|Bridge|DHCPv.|VIP|Wireguard|Veth|VRF|KubeSpan)Config"
             + @"|hostDNS|[dD]iscovery|\$patch|\bop\b|\\[xuU]",

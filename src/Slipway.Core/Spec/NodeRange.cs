@@ -8,13 +8,13 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Nodes as a person types them: <c>10.0.0.11-13,10.0.0.21,cp4.example.org,fd00::11</c>. A range goes over the last part of an
-/// IPv4 address (<c>10.0.0.11-13</c>) or from one whole address to another (<c>10.0.0.250-10.0.1.5</c>).
+/// Parses a list of nodes such as <c>10.0.0.11-13,10.0.0.21,cp4.example.org,fd00::11</c>. A range covers the last octet of an IPv4 address
+/// (<c>10.0.0.11-13</c>), or runs between two full addresses (<c>10.0.0.250-10.0.1.5</c>).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRange
 {
-    /// <summary>More in one command is a slip of the finger.</summary>
+    /// <summary>The maximum number of nodes in one command. More nodes indicate a typo.</summary>
     public const int Most = 1024;
 
     /// <summary>The addresses in the order given.</summary>

@@ -3,8 +3,9 @@ using System.ComponentModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Labels that Kubernetes' admission plugin NodeRestriction lets no node give itself (Kubernetes: plugin/pkg/admission/noderestriction). On
-/// a worker Talos sets labels as the node; on a control plane as an administrator.
+/// Identifies labels that the NodeRestriction admission plugin forbids a node to set on itself (Kubernetes:
+/// plugin/pkg/admission/noderestriction). Talos sets labels with the node's credentials on a worker, and as an administrator on a control
+/// plane.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRestriction

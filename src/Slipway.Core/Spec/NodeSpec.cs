@@ -19,10 +19,13 @@ public sealed record NodeSpec
     /// <summary>IP address or DNS name of its Talos API, without a port.</summary>
     public required string Address { get; init; }
 
-    /// <summary>Where its machine answers while it is blank, if not at <see cref="Address"/>: its DHCP lease. No config has it.</summary>
+    /// <summary>
+    /// The machine's address in maintenance mode, usually a DHCP lease, if it differs from <see cref="Address"/>. It appears in no machine
+    /// config.
+    /// </summary>
     internal string? MaintenanceAddress { get; init; }
 
-    /// <summary>50000 on every real node.</summary>
+    /// <summary>The port of the Talos API, which is 50000 on every real node.</summary>
     public int Port { get; init; } = 50000;
 
     public required NodeRole Role { get; init; }
@@ -35,7 +38,7 @@ public sealed record NodeSpec
     /// <summary>Data disks by the name of the volume that each of them holds.</summary>
     public IReadOnlyDictionary<string, DataDiskSpec> Disks { get; init; } = new Dictionary<string, DataDiskSpec>();
 
-    /// <summary>The Talos of this node where it is not the cluster's, as in the middle of an upgrade; null for the cluster's.</summary>
+    /// <summary>This node's Talos version if it differs from the cluster's, for example during an upgrade; otherwise null.</summary>
     public ReleaseVersion? Talos { get; init; }
 
     /// <summary>The installer of this node, or null for the cluster's.</summary>
@@ -56,7 +59,7 @@ public sealed record NodeSpec
     /// <summary>Variables for config patches, which override the cluster's.</summary>
     internal IReadOnlyDictionary<string, Variable> Variables { get; init; } = ReadOnlyDictionary<string, Variable>.Empty;
 
-    /// <summary>How the node reboots. A spec that was read has the cluster's setting here if the node has none of its own.</summary>
+    /// <summary>How the node reboots. When a spec is read, the cluster's setting is filled in for nodes that have none.</summary>
     internal RebootMode? RebootMode { get; init; }
 
     /// <summary>The Talos platform of the installers that Slipway chooses or builds for it.</summary>
@@ -64,10 +67,12 @@ public sealed record NodeSpec
 
     public InterfaceSpec? Interface { get; init; }
 
-    /// <summary>A second network, for the cluster's own traffic. With the name of <see cref="Interface"/>, a VLAN on that link.</summary>
+    /// <summary>
+    /// A second network for cluster-internal traffic. If it has the same name as <see cref="Interface"/>, it is a VLAN on that link.
+    /// </summary>
     public InterfaceSpec? PrivateInterface { get; init; }
 
-    /// <summary>The network as the node's final config has it; null until patches and base config are read.</summary>
+    /// <summary>The network in the node's final machine config; null until the patches and base config are read.</summary>
     internal NodeNetwork? FinalNetwork { get; init; }
 
     internal IEnumerable<InterfaceSpec> Interfaces => new[] { Interface, PrivateInterface }.OfType<InterfaceSpec>();
@@ -78,21 +83,23 @@ public sealed record NodeSpec
     /// <summary>Kubernetes node labels.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Key to <c>[value:]Effect</c>, as Talos writes taints.</summary>
+    /// <summary>The taints, mapping each key to <c>[value:]Effect</c> as in a Talos config.</summary>
     public IReadOnlyDictionary<string, string> Taints { get; init; } = new Dictionary<string, string>();
 
     /// <summary>A named node profile such as <c>agave</c>, or null for none.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>The profile declared under that name in the spec; null when it declares nothing.</summary>
+    /// <summary>The profile that the spec declares under <see cref="Profile"/>; null if the spec does not declare it.</summary>
     public ProfileSpec? Layout { get; init; }
 
-    /// <summary>The client that the node is for: its profile's, or the one that the profile is called after.</summary>
+    /// <summary>
+    /// The Solana client that the node is tuned for: the profile's client, or else the client that the profile is named after.
+    /// </summary>
     public ValidatorClient Client => Layout?.Client ?? ValidatorClients.Named(Profile);
 
     /// <summary>
-    /// Base64 of SHA-256 over the SubjectPublicKeyInfo of the maintenance certificate, as the console shows it; null trusts
-    /// the first answer. It changes within a day, and at each boot.
+    /// The base64 SHA-256 of the maintenance certificate's SubjectPublicKeyInfo, as shown on the console. Null means trust on first use.
+    /// The fingerprint changes at each boot, and at least once a day.
     /// </summary>
     public string? MaintenanceFingerprint { get; init; }
 
@@ -100,8 +107,8 @@ public sealed record NodeSpec
 }
 
 /// <summary>
-/// Marks by which a machine is known. Those given must all match (SMBIOS SystemInformation and LinkStatus of the node);
-/// with none, the address alone is trusted.
+/// The hardware identifiers of a machine. All given values must match the node's SMBIOS SystemInformation and LinkStatus. If none is given,
+/// only the address identifies the machine.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeIdentity
@@ -118,14 +125,14 @@ public sealed record NodeIdentity
     public bool IsEmpty => Uuid is null && Mac is null && Serial is null;
 }
 
-/// <summary>Marks by which a disk is known. They stay the same over reboots and installs.</summary>
+/// <summary>The identifiers of a disk, which stay the same across reboots and installations.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record DiskMark
 {
     /// <summary>Folder of udev's links to disks. Talos lists them as a disk's symlinks.</summary>
     internal const string Links = "/dev/disk/";
 
-    /// <summary>The links that are made of a disk's own marks.</summary>
+    /// <summary>The directory of the symlinks that are derived from a disk's hardware identifiers.</summary>
     internal const string LinksById = Links + "by-id/";
 
     public string? Serial { get; init; }
@@ -151,7 +158,7 @@ public sealed record InstallSpec : DiskMark
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DataDiskSpec : DiskMark
 {
-    /// <summary>Folder of the node that has a folder for each volume.</summary>
+    /// <summary>The directory on the node under which each volume is mounted.</summary>
     public const string MountPoint = "/var/mnt";
 
     /// <summary>A link in <c>/dev/disk/by-id</c> or <c>/dev/disk/by-path</c>.</summary>

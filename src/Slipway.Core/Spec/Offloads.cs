@@ -1,14 +1,15 @@
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Names of a NIC's offloads. Talos takes only the kernel's; after any other it sets neither features nor channels, and says so only in
-/// its log (controllers/network/ethernet_spec.go). Operators know those of ethtool, which has its own for the oldest ones.
+/// The names of NIC offloads. Talos accepts only the kernel's names. Given any other name, it sets neither features nor channels, and
+/// reports that only in its log (controllers/network/ethernet_spec.go). Operators usually know ethtool's names, which differ for the oldest
+/// offloads.
 /// </summary>
 internal static class Offloads
 {
     /// <summary>
-    /// ethtool: common.c, off_flag_def. tso leaves out tx-tcp-accecn-segmentation: Talos up to 1.11 has a kernel without that name, and
-    /// the feature does nothing without the others. Linux 4.14 removed ufo.
+    /// ethtool's names and their kernel features (ethtool: common.c, off_flag_def). tso omits tx-tcp-accecn-segmentation, which the kernel
+    /// of Talos up to 1.11 lacks, and which has no effect without the other features. Linux 4.14 removed ufo.
     /// </summary>
     private static readonly (string Short, string Long, string[] Features)[] s_ethtool =
     [
@@ -48,11 +49,11 @@ internal static class Offloads
     public static IReadOnlyList<string> Names { get; } =
     [.. s_ethtool.SelectMany(alias => alias.Features.Append(alias.Short).Append(alias.Long)), .. Others.Split(' ', '\n')];
 
-    /// <summary>The kernel's features that a name of ethtool stands for; any other name stands for itself.</summary>
+    /// <summary>Returns the kernel features for an ethtool name. Any other name is returned unchanged.</summary>
     public static IReadOnlyList<string> Expand(string name) =>
         Array.Find(s_ethtool, alias => alias.Short == name || alias.Long == name).Features ?? [name];
 
-    /// <summary>A feature that is named by itself wins over its group.</summary>
+    /// <summary>Translates all names to the kernel's. A setting for a single feature overrides the setting for its group.</summary>
     public static IReadOnlyDictionary<string, bool> Translate(IReadOnlyDictionary<string, bool> features)
     {
         var translated = new SortedDictionary<string, bool>(StringComparer.Ordinal);
@@ -71,7 +72,7 @@ internal static class Offloads
     public static IReadOnlyList<string> FindGroup(string feature) =>
         Array.Find(s_ethtool, alias => alias.Features.Length > 1 && alias.Features.Contains(feature)).Features ?? [];
 
-    /// <summary>What to write in a machine config in the place of a name that a NIC does not list.</summary>
+    /// <summary>Returns a hint on how to correct an offload name in a machine config that the NIC does not list.</summary>
     public static string Correct(string name, IEnumerable<string> listed) =>
         Expand(name) switch
         {

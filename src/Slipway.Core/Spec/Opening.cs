@@ -8,15 +8,19 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OpeningSpec
 {
-    /// <summary>Such as <c>9898/udp</c>, <c>9000-9010/tcp</c> or <c>gre</c>. Empty for those of the preset with the entry's name.</summary>
+    /// <summary>
+    /// Ports such as <c>9898/udp</c>, <c>9000-9010/tcp</c> or <c>gre</c>. If empty, the preset with the entry's name supplies them.
+    /// </summary>
     public IReadOnlyList<string> Ports { get; init; } = [];
 
-    /// <summary>Networks as CIDR, or operators, nodes, cluster and everybody. Empty for those of the preset.</summary>
+    /// <summary>The sources: CIDRs, operators, nodes, cluster or everybody. If empty, the preset supplies them.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
 }
 
-/// <summary>Ports of one protocol that validator nodes open to some sources, in policies, Talos' firewall and the filter.</summary>
-/// <param name="Name">Of the entry in <c>policies.open</c>.</param>
+/// <summary>
+/// Ports of one protocol that validator nodes open to some sources, in the network policies, Talos' firewall and the XDP filter.
+/// </summary>
+/// <param name="Name">The name of the entry in <c>policies.open</c>.</param>
 /// <param name="Protocol">tcp, udp or gre.</param>
 /// <param name="Ports">Null for GRE.</param>
 internal sealed record Opening(string Name, string Protocol, PortRange? Ports, IReadOnlyList<string> From)
@@ -28,7 +32,7 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
         Cluster = "cluster",
         Everybody = "everybody";
 
-    /// <summary>docs/reference/network-policies.md has the source of each port.</summary>
+    /// <summary>The presets by name. docs/reference/network-policies.md cites the source for each port.</summary>
     public static IReadOnlyDictionary<string, OpeningPreset> Presets { get; } =
         new SortedDictionary<string, OpeningPreset>(StringComparer.Ordinal)
         {
@@ -43,7 +47,7 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
             ["shredstream"] = new(["20000/udp"], []) { EndNotice = "Jito announced the end of ShredStream for 5 September 2026" },
         };
 
-    /// <summary>As the spec writes it.</summary>
+    /// <summary>The ports and protocol in the spec's notation.</summary>
     public string Text => Ports is null ? Protocol : $"{Ports.Text}/{Protocol}";
 
     /// <summary>The networks among the sources.</summary>
@@ -51,14 +55,17 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
 
     public bool IsForEverybody => From.Contains(Everybody) || Cidrs.ParseAll(Networks).Any(MeansEverybody);
 
-    /// <summary>Nobody owns more than a /8, so two halves of the internet name no sender. IPv6's private fc00::/7 is wider.</summary>
+    /// <summary>
+    /// True for a network larger than a /8, such as half of the internet, because no single sender owns that much. IPv6's private range
+    /// fc00::/7 is exempt.
+    /// </summary>
     public static bool MeansEverybody(IPNetwork network) =>
         network.PrefixLength < 8 && !(network.PrefixLength == 7 && network.BaseAddress.IsIPv6UniqueLocal);
 
     public static IReadOnlyList<Opening> All(PolicySpec policies) =>
         [.. policies.Open.OrderBy(entry => entry.Key, StringComparer.Ordinal).SelectMany(entry => Resolve(entry.Key, entry.Value))];
 
-    /// <summary>The networks that the spec itself names as sources, without those that mean everybody.</summary>
+    /// <summary>Returns the source networks that the spec lists explicitly, except those so large that they count as everybody.</summary>
     public static IEnumerable<string> NamedNetworks(PolicySpec policies) =>
         Cidrs
             .ParseAll(policies.Open.OrderBy(entry => entry.Key, StringComparer.Ordinal).SelectMany(entry => entry.Value.From))
@@ -66,7 +73,7 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
             .Select(network => $"{network}")
             .Distinct();
 
-    /// <summary>What the entry leaves out comes from its preset.</summary>
+    /// <summary>Expands an entry into openings. The entry's preset supplies any ports or sources that the entry omits.</summary>
     public static IEnumerable<Opening> Resolve(string name, OpeningSpec entry)
     {
         var preset = Presets.GetValueOrDefault(name) ?? new([], []);
@@ -82,10 +89,10 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
     }
 }
 
-/// <param name="From">Empty where the spec has to name the sources.</param>
+/// <param name="From">The default sources; empty if the spec must list them.</param>
 internal sealed record OpeningPreset(IReadOnlyList<string> Ports, IReadOnlyList<string> From)
 {
-    /// <summary>A preset with this notice still works, and is no longer offered.</summary>
+    /// <summary>A deprecation notice. A preset with this notice still works, but is not suggested.</summary>
     public string? EndNotice { get; init; }
 
     /// <summary>Ports whose source does not depend on the site.</summary>

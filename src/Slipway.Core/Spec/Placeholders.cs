@@ -4,8 +4,8 @@ using Slipway.Core.Spec.Reading;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Marks that an import leaves where it could not know a value. Talos would take most of them as they are, a variable's name as a disk's
-/// passphrase too, so each is an error until somebody replaces it.
+/// Placeholders that 'slipway import' writes for values that it cannot determine. Each is an error until it is replaced, because Talos
+/// would accept most of them literally, even a variable's name as a disk passphrase.
 /// </summary>
 internal static partial class Placeholders
 {
@@ -14,10 +14,13 @@ internal static partial class Placeholders
     private const string TaskMark = "# CHANGE-ME (slipway import): ";
     private const string VariablesMark = "# Variables without a value (slipway import): ";
 
-    /// <summary>A line for a patch, which is an error as long as it is there.</summary>
+    /// <summary>Returns a comment line that makes a patch invalid until the line is deleted.</summary>
     public static string TaskLine(string task) => $"{TaskMark}{task.ReplaceLineEndings(" ")}\n";
 
-    /// <summary>A line for a patch that makes each use of these variables an error. Other dollar signs may belong to scripts.</summary>
+    /// <summary>
+    /// Returns a comment line that makes each use of these variables in a patch an error. Other dollar signs are ignored, because they may
+    /// belong to scripts.
+    /// </summary>
     public static string VariablesLine(IEnumerable<string> names) => $"{VariablesMark}{string.Join(' ', names)}\n";
 
     /// <summary>The names of the variables in a text, outside its comments.</summary>

@@ -9,7 +9,7 @@ public enum RpcClient
 {
     Operators,
 
-    /// <summary>The cluster's own nodes, and what runs in their network.</summary>
+    /// <summary>The cluster's nodes, including pods with host networking.</summary>
     Nodes,
 }
 
@@ -24,15 +24,17 @@ public sealed record PolicySpec
 
     public bool Enabled { get; init; } = true;
 
-    /// <summary>True keeps Cilium in audit mode: everything is judged, nothing is dropped. The default on first roll-out.</summary>
+    /// <summary>
+    /// True keeps Cilium in audit mode, in which it evaluates the policies but drops nothing. This is the default for the first rollout.
+    /// </summary>
     public bool Audit { get; init; } = true;
 
     /// <summary>
-    /// Talos' own firewall on every node, or on none. Null for those that <see cref="Policies.TalosFirewall"/> chooses.
+    /// True enables Talos' firewall on all nodes, and false on none. Null lets <see cref="Policies.TalosFirewall"/> choose the nodes.
     /// </summary>
     public bool? HostFirewall { get; init; }
 
-    /// <summary>UDP ports of gossip and its neighbours, inclusive.</summary>
+    /// <summary>The UDP ports of gossip and the other peer-to-peer protocols, inclusive.</summary>
     public PortRange Gossip { get; init; } = new(8000, 8002);
 
     /// <summary>TCP ports of RPC and its websocket, inclusive.</summary>
@@ -41,7 +43,7 @@ public sealed record PolicySpec
     /// <summary>RPC clients besides the Jupiter API pods. Empty by default.</summary>
     public IReadOnlyList<RpcClient> RpcClients { get; init; } = [];
 
-    /// <summary>Further ports of validator nodes, by name.</summary>
+    /// <summary>Additional ports to open on validator nodes, by name.</summary>
     public IReadOnlyDictionary<string, OpeningSpec> Open { get; init; } = ReadOnlyDictionary<string, OpeningSpec>.Empty;
 
     /// <summary>Labels of validators that run as ordinary pods, in any namespace; none when empty.</summary>
@@ -64,7 +66,7 @@ public sealed record PolicySpec
     public IReadOnlyList<string> DenyCidrs { get; init; } = [];
 }
 
-/// <summary>Both ends included.</summary>
+/// <summary>A range of ports, including both ends.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PortRange(int First, int Last)
 {
@@ -75,7 +77,7 @@ public sealed record PortRange(int First, int Last)
 
     internal bool Overlaps(PortRange other) => First <= other.Last && other.First <= Last;
 
-    /// <summary>The remaining ports, in one or two ranges; none when all of it is taken.</summary>
+    /// <summary>Subtracts a range, which leaves zero, one or two ranges.</summary>
     public IEnumerable<PortRange> Without(PortRange taken) =>
         ((PortRange[])[this with { Last = Math.Min(Last, taken.First - 1) }, this with { First = Math.Max(First, taken.Last + 1) }]).Where(
             rest => rest.First <= rest.Last

@@ -12,7 +12,7 @@ public sealed record ProfileSpec
 
     public required string Name { get; init; }
 
-    /// <summary>The client that the profile is called after, unless it names one.</summary>
+    /// <summary>The Solana client. Defaults to the client that the profile is named after.</summary>
     public ValidatorClient Client
     {
         get => _client ?? ValidatorClients.Named(Name);
@@ -20,11 +20,12 @@ public sealed record ProfileSpec
     }
 
     /// <summary>
-    /// An installer image of their own, with kernel arguments and extensions in it; null for the cluster's or the image factory's.
+    /// A custom installer image that contains the profile's kernel arguments and extensions; null uses the cluster's or the image
+    /// factory's.
     /// </summary>
     public string? InstallerImage { get; init; }
 
-    /// <summary>Path of an installer's archive that is sent to them.</summary>
+    /// <summary>The path of an installer archive that is sent to the profile's nodes.</summary>
     public string? InstallerArchive { get; init; }
 
     /// <summary>System extensions besides the cluster's, as <c>vendor/name</c>.</summary>
@@ -44,11 +45,11 @@ public sealed record ProfileSpec
     /// <summary>net.core.bpf_jit_harden; null leaves it to Talos, which sets 2.</summary>
     public int? BpfJitHarden { get; init; }
 
-    /// <summary>One of <see cref="XdpSlots"/>; null leaves it to the client.</summary>
+    /// <summary>One of <see cref="XdpSlots"/>; null uses the default for the client.</summary>
     internal string? XdpSlot { get; init; }
 }
 
-/// <summary>How the filter uses a NIC's XDP slot, in the words of its agent.</summary>
+/// <summary>The ways in which the filter can use a NIC's XDP slot, as named in the agent's configuration.</summary>
 internal static class XdpSlots
 {
     public const string Own = "own";
@@ -56,8 +57,9 @@ internal static class XdpSlots
     public const string Tcx = "tcx";
 
     /// <summary>
-    /// Firedancer always loads an XDP program, and Agave only for zero copy (xdp/src/transmitter.rs), which the spec does not show.
-    /// Neither starts while the filter holds the slot.
+    /// Chooses the slot mode. Firedancer always loads an XDP program, so it defaults to follow. Agave loads one only for zero copy
+    /// (xdp/src/transmitter.rs), which the profile does not show. A client that loads a program cannot start while the filter occupies the
+    /// slot.
     /// </summary>
     public static string Choose(NodeSpec node)
     {
@@ -73,12 +75,12 @@ internal static class XdpSlots
     public static bool IsOccupiedByFilter(ClusterSpec spec, NodeSpec node) => spec.Xdp.Mode != FilterMode.Off && Choose(node) == Own;
 }
 
-/// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>
+/// <summary>How a machine boots Talos, which determines where kernel arguments must be stored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum BootLoader
 {
     /// <summary>
-    /// systemd-boot on UEFI: the arguments are inside the unified kernel image, and those of the machine config count for nothing.
+    /// systemd-boot on UEFI. The arguments are stored in the unified kernel image, and those in the machine config are ignored.
     /// </summary>
     Uki,
 
@@ -97,11 +99,11 @@ public sealed record HugePagesSpec
     public int Huge { get; init; }
 }
 
-/// <summary>How the node's main NIC is set. Null, everywhere here, leaves what the driver chose.</summary>
+/// <summary>The settings of the node's main NIC. A null value keeps the driver's default.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NicLayoutSpec
 {
-    /// <summary>Combined RX/TX queues ("channels"); 1 on a NIC that has but one.</summary>
+    /// <summary>The number of combined RX/TX queues ("channels"); 1 for a single-queue NIC.</summary>
     public int? Queues { get; init; }
 
     /// <summary>Descriptors of each RX ring.</summary>

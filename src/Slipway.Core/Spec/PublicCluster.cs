@@ -48,14 +48,14 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
         },
     ];
 
-    /// <summary>These words name a cluster. Solana's own tools call mainnet 'mainnet-beta'.</summary>
+    /// <summary>The accepted names of each cluster. Solana's own tools call mainnet 'mainnet-beta'.</summary>
     public static IReadOnlyList<(string Word, PublicCluster Cluster)> Names { get; } =
     [.. All.Select(cluster => (cluster.Name, cluster)), ("mainnet-beta", All[0])];
 
-    /// <summary>Anza names these identities for --known-validator. A pod gets them only if its spec lists them.</summary>
+    /// <summary>The identities that Anza lists for --known-validator. A pod gets them only if the spec lists them.</summary>
     public IReadOnlyList<string> KnownValidators { get; private init; } = [];
 
-    /// <summary>Null where Jito has published none.</summary>
+    /// <summary>Jito's tip addresses; null if Jito has published none for this cluster.</summary>
     public JitoKeys? Jito { get; private init; }
 
     public IEnumerable<string> Entrypoints =>
@@ -64,5 +64,5 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
     public static PublicCluster? Find(string name) => Names.FirstOrDefault(known => known.Word == name).Cluster;
 }
 
-/// <summary>These are Jito's addresses for tips on one cluster (Firedancer: mainnet-jito.toml and testnet-jito.toml).</summary>
+/// <summary>Jito's tip addresses for one cluster (Firedancer: mainnet-jito.toml and testnet-jito.toml).</summary>
 internal sealed record JitoKeys(string PaymentProgram, string DistributionProgram, string UploadAuthority);

@@ -10,7 +10,7 @@ internal static class SolanaKey
 
     private const string Letters = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 
-    /// <summary>Tells a key from a file's name. A key that has lost characters may still look like one.</summary>
+    /// <summary>True if the text looks like a key rather than a file name. A truncated key may still pass this check.</summary>
     public static bool LooksLikeOne(string text) => text.Length is >= 32 and <= 44 && text.All(Letters.Contains);
 
     public static string Format(byte[] key)

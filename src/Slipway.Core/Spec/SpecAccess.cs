@@ -8,7 +8,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Reads from cluster.yaml only how to reach the cluster, for the emergency switches: no mistake in the rest stops it.</summary>
+/// <summary>
+/// Reads only the parts of cluster.yaml that are needed to reach the cluster, so that errors elsewhere cannot block emergency commands.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SpecAccess
 {
@@ -20,11 +22,13 @@ public static partial class SpecAccess
 
     private static readonly string[] s_portKeys = ["rpc", "gossip"];
 
-    /// <param name="unread">Gets the errors of nodes that are left out. One mistyped node must not keep a switch from the others.</param>
+    /// <param name="unread">
+    /// Receives the errors of nodes that are skipped. A typo in one node must not keep an emergency command from reaching the others.
+    /// </param>
     /// <returns>
     /// A spec with name, endpoint, secrets file, and each node's name, address, port and role. Its versions and install disks are null.
     /// </returns>
-    /// <exception cref="BadInputException">Name, endpoint or the secrets file's name is missing or wrong.</exception>
+    /// <exception cref="BadInputException">The name, the endpoint or the secrets file's path is missing or invalid.</exception>
     public static ClusterSpec Read(string file, string text, List<Diagnostic> unread)
     {
         var findings = new SpecFindings(file);
@@ -32,7 +36,7 @@ public static partial class SpecAccess
             ?? throw new BadInputException(findings.Sorted);
         List<NodeSpec> nodes = [.. ReadItems(file, text, "nodes", s_nodeKeys, unread).SelectMany(part => part.Nodes)];
 
-        // Facts are kept by name: one machine would be sent the config of the other.
+        // Skip nodes with a duplicate name. Observations are keyed by name, so one machine would be sent the other's config.
         var named = nodes.GroupBy(node => node.Name).ToLookup(same => same.Count() == 1);
         unread.AddRange(named[false].Select(same => Diagnostic.ForFile(file, $"two nodes are named {same.Key}", "a name for each node")));
         if (nodes.Count == 0)
@@ -46,7 +50,7 @@ public static partial class SpecAccess
         };
     }
 
-    /// <summary>This method also reads where the validators run, their ports, and the maintenance windows. Images are null.</summary>
+    /// <summary>Also reads the validators' nodes and ports, and the maintenance windows. The validators' images are null.</summary>
     /// <inheritdoc cref="Read"/>
     internal static ClusterSpec ReadWithValidators(string file, string text, List<Diagnostic> unread)
     {
@@ -73,7 +77,7 @@ public static partial class SpecAccess
                 : null;
     }
 
-    /// <returns>For each item of a top-level list that can be read, a spec with nothing else.</returns>
+    /// <returns>One partial spec for each readable item of a top-level list, containing only that item.</returns>
     private static IEnumerable<ClusterSpec> ReadItems(string file, string text, string name, string[] keys, List<Diagnostic> unread)
     {
         var lists = FindSections(file, text, [name], []) is [var whole] ? [whole.Value] : LoadParts(file, text, Item(), [name], unread);
@@ -107,7 +111,10 @@ public static partial class SpecAccess
     private static List<YamlNode> LoadMerged(string file, string yaml, ICollection<Diagnostic> errors) =>
         [.. YamlText.LoadLeniently(file, yaml, errors, SpecReader.Limits).Select(root => MergeKeys.Resolve(file, root, errors))];
 
-    /// <summary>Where the whole text is no YAML, each needed part is read by itself. Empty lines in front keep its line numbers.</summary>
+    /// <summary>
+    /// Parses each needed part separately, for a file that is not valid YAML as a whole. Leading empty lines preserve each part's line
+    /// numbers.
+    /// </summary>
     private static List<YamlNode> LoadParts(string file, string text, Regex pattern, string[] names, ICollection<Diagnostic> errors) =>
         [
             .. pattern
@@ -135,7 +142,7 @@ public static partial class SpecAccess
     private static YamlNode WithKeys(YamlNode node, string[] names) =>
         node is YamlMappingNode keys ? new YamlMappingNode(keys.Children.Where(entry => names.Contains($"{entry.Key}"))) : node;
 
-    /// <summary>The same shape, in which no other keys than these are required.</summary>
+    /// <summary>Returns a copy of the shape in which only the given keys can be required.</summary>
     private static ValueShape Requiring(ValueShape shape, string[] names, string[] innerNames) =>
         shape switch
         {
@@ -156,7 +163,7 @@ public static partial class SpecAccess
             _ => shape,
         };
 
-    /// <summary>A key at the start of a line, with the lines after it that are indented, items, empty or comments.</summary>
+    /// <summary>Matches a top-level key and the following lines that are indented, list items, empty or comments.</summary>
     [GeneratedRegex(@"^\uFEFF?(?<part>(?<key>\w+) *:.*(\n(([ \t#\r]|- ).*)?$)*)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Section();
 

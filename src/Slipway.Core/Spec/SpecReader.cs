@@ -7,18 +7,20 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Reads cluster.yaml: strictly, and with every finding at once, each with its line and column.</summary>
+/// <summary>Parses cluster.yaml strictly, and reports all findings at once, each with its line and column.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecReader
 {
-    /// <summary>A spec of 5,000 nodes with much to say of each has some 200,000 values; more is not a spec.</summary>
+    /// <summary>Limits on the file's size. A detailed spec of 5,000 nodes has about 200,000 values.</summary>
     internal static readonly YamlLimits Limits = new() { Characters = 8 * 1024 * 1024, Nodes = 250_000 };
 
-    /// <param name="file">The name that findings carry; relative paths in the spec are not resolved.</param>
+    /// <param name="file">The file name to show in findings. Relative paths in the spec are not resolved.</param>
     /// <param name="text">The whole file. A byte order mark and CRLF are fine.</param>
     public static SpecResult Read(string file, string text) => Open(Read(file, text, SpecRules.All));
 
-    /// <summary>For making installers with the filter, which the spec can name only once they are made.</summary>
+    /// <summary>
+    /// Reads a spec in order to build installers. Skips the rules that require an installer with the filter, which does not exist yet.
+    /// </summary>
     public static SpecResult ReadForInstallers(string file, string text) =>
         Open(
             Read(
@@ -28,13 +30,17 @@ public static class SpecReader
             )
         );
 
-    /// <summary>Reads a spec to check it: an error that stops only one change is still reported as an error.</summary>
+    /// <summary>Reads a spec for validation. An error that blocks only one change is still reported as an error.</summary>
     internal static SpecResult ReadForValidation(string file, string text) => Read(file, text, SpecRules.All);
 
-    /// <summary>For a cluster that runs although it breaks a rule: its configs must still be compared with the spec.</summary>
+    /// <summary>
+    /// Reads a spec without running the rules, so that a running cluster that violates a rule can still be compared with the spec.
+    /// </summary>
     internal static SpecResult ReadWithoutRules(string file, string text) => Read(file, text, []);
 
-    /// <summary>In a spec that opens, an error that stops only one change is a warning until that change is planned.</summary>
+    /// <summary>
+    /// Downgrades the findings of a usable spec to warnings. An error that blocks only one change applies when that change is planned.
+    /// </summary>
     private static SpecResult Open(SpecResult read) =>
         read.Spec is null
             ? read
@@ -93,9 +99,9 @@ public static class SpecReader
     }
 }
 
-/// <summary>A spec that can be used, and everything that was found in it.</summary>
+/// <summary>The result of reading a spec: the spec, if it is usable, and all findings.</summary>
 /// <param name="Spec">Null when <paramref name="Findings"/> has an error.</param>
-/// <param name="Findings">In the order of the file; warnings too.</param>
+/// <param name="Findings">The errors and warnings, in file order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecResult(ClusterSpec? Spec, IReadOnlyList<Diagnostic> Findings)
 {

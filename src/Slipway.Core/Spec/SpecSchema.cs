@@ -74,7 +74,7 @@ public static class SpecSchema
     private static JsonObject Text(TextShape shape) =>
         new()
         {
-            // Where any scalar is taken as its text, an unquoted 0042 or true must not be underlined.
+            // If any scalar is accepted as text, editors must not flag an unquoted 0042 or true.
             ["type"] = shape.AnyScalar ? Texts(["string", "number", "boolean"]) : "string",
             ["pattern"] = shape.Format.Pattern,
             ["examples"] = Texts([shape.Format.Example]),

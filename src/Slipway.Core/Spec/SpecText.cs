@@ -11,8 +11,8 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecText
 {
-    /// <summary>The same spec with another mode of the filter.</summary>
-    /// <returns>Null when the text cannot be read, which whoever reads the spec tells in full.</returns>
+    /// <summary>Sets <c>xdp.mode</c>.</summary>
+    /// <returns>Null if the text cannot be parsed or edited safely. Reading the spec reports any parse errors.</returns>
     public static string? WithXdpMode(string file, string text, FilterMode mode) =>
         SetValue(file, text, "xdp", "mode", YamlScalars.Write(XdpKeys.Mode.Write(mode)!.GetValue<string>()));
 
@@ -46,7 +46,7 @@ public static class SpecText
         }
     }
 
-    /// <summary>Adds an entry in the form that the mapping has: first, but behind the name of a node.</summary>
+    /// <summary>Adds an entry in the mapping's own style. The entry goes first, or second if the first key is 'name'.</summary>
     internal static string AddEntry(string text, YamlMappingNode map, string entry)
     {
         var places = new YamlPlaces(text);

@@ -5,12 +5,15 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Reads arguments from a list, a pasted command line or a start script. It quotes and assigns as a shell does, and runs nothing. Unlike
-/// in a shell, a line that begins with an option continues the command, so a comment or a lost backslash drops no options.
+/// Reads arguments from a list, a pasted command line or a start script. It handles quotes and assignments as a shell does, but runs
+/// nothing. Unlike in a shell, a line that begins with an option continues the command, so a comment or a missing backslash drops no
+/// options.
 /// </summary>
 internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? overrides)
 {
-    /// <summary>The limit of a text, and of all values that its variables bring in: a few lines can double one again and again.</summary>
+    /// <summary>
+    /// The size limit for the text, and for the total of its expanded variables. A few lines could otherwise double a value repeatedly.
+    /// </summary>
     private const int MaxCharacters = 64 * 1024;
 
     private const int MaxWords = 2048;
@@ -33,14 +36,14 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     private readonly HashSet<string> _used = [];
     private readonly HashSet<string> _inserted = [];
 
-    /// <summary>Lines that are a problem only together with variables of the whole script.</summary>
+    /// <summary>Problems of lines that matter only depending on the script's variables, and are therefore evaluated at the end.</summary>
     private readonly List<(ScriptProblem Problem, Func<bool> Matters)> _doubts = [];
 
     private bool _hasBegun;
     private bool _namesClient;
     private int _expanded;
 
-    /// <param name="overrides">Values that take the place of those that the script assigns.</param>
+    /// <param name="overrides">Values that replace those that the script assigns.</param>
     public static WrittenArguments Read(YamlNode node, IReadOnlyDictionary<string, string>? overrides = null) =>
         new StartScript(overrides).ReadAll(node);
 
@@ -169,7 +172,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
                 _ => depth,
             };
 
-            // The options in an array belong to its line, and do not begin the client's command.
+            // Options inside a shell array belong to the array's line, and do not begin the client's command.
             if (depth == 0 && token.Value is "\n" or ";")
             {
                 ReadLine(line, isUnit);
@@ -285,7 +288,9 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     private void Export(IEnumerable<ArgumentWord> words) => _exported.UnionWith(words.Select(word => word.Text.Split('=')[0]));
 
-    /// <summary>To export all variables changes nothing when all are exported, nor does it to unset one that nothing sets.</summary>
+    /// <summary>
+    /// False for a command without effect: 'set -a' if all variables are already exported, or unsetting a variable that is never set.
+    /// </summary>
     private bool Matters(string command) =>
         command.Split('=', ' ') switch
         {
@@ -331,7 +336,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     private bool TryAssign(ArgumentWord word)
     {
-        // A quote begins with an empty part, as in export "NAME=value".
+        // Quoted text begins with an empty part, as in export "NAME=value".
         List<WordPart> parts = [.. word.Parts.SkipWhile(part => part.Text.Length == 0)];
         if (parts is [] || Assignment().Match(parts[0].Text) is not { Success: true } match)
         {
@@ -373,7 +378,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         return new(token.Value, name.Value, splits);
     }
 
-    /// <summary>Finds a line of the text in the file. Only a text after '|' keeps its lines.</summary>
+    /// <summary>Maps a line of the text to its position in the file. Only a literal block ('|') preserves line breaks.</summary>
     private static (int Line, int Column) Locate(YamlScalarNode text, int lineBreaks) =>
         text.Style == ScalarStyle.Literal ? ((int)text.Start.Line + 1 + lineBreaks, 1) : ((int)text.Start.Line, (int)text.Start.Column);
 
@@ -401,7 +406,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     [GeneratedRegex(Variable + @"|(?<text>[^$]+|\$\$?)")]
     private static partial Regex ItemTokens();
 
-    /// <summary>An item of a list that is a line of a script, and not one word.</summary>
+    /// <summary>Matches a list item that is a whole script line rather than a single word.</summary>
     [GeneratedRegex(
         """
             ^--?[A-Za-z][\w-]* (?: \s | =(?:".*"|'.*')(?:\s|$) | =\S*\s+--[a-z] | (?:=.*)?\\$ )
@@ -411,18 +416,18 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     )]
     private static partial Regex ScriptLine();
 
-    /// <summary>A 'set' that neither exports all variables nor gives the script arguments.</summary>
+    /// <summary>Matches a 'set' that neither exports all variables nor sets positional arguments.</summary>
     [GeneratedRegex(@"^set( [-+][b-zA-Z]+| \+a| (?!allexport)[a-z]+)*$")]
     private static partial Regex HarmlessSet();
 
-    /// <summary>A 'set' that gives the script no arguments.</summary>
+    /// <summary>Matches a 'set' that sets no positional arguments.</summary>
     [GeneratedRegex(@"^set( [-+][a-zA-Z]+| [a-z]+)*$")]
     private static partial Regex PlainSet();
 
     [GeneratedRegex($"^{Name}$")]
     private static partial Regex BareName();
 
-    /// <summary>A unit of systemd names programs and files with these keys, which are no variables.</summary>
+    /// <summary>Matches a variable assignment. The excluded names are systemd keys, not variables.</summary>
     [GeneratedRegex("^(?!ExecStart|EnvironmentFile=|UnsetEnvironment=)" + Name + "=")]
     private static partial Regex Assignment();
 

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Turns a pasted unit of systemd into a start script with the same line numbers.</summary>
+/// <summary>Converts a pasted systemd unit to a start script with the same line numbers.</summary>
 internal static partial class SystemdUnit
 {
     private const string Comment = @"^[ \t]*[#;].*";
 
-    /// <summary>The rest of a setting. A backslash continues it, also across comments (systemd.syntax(7)).</summary>
+    /// <summary>Matches a setting's value. A backslash continues it on the next line, even across comments (systemd.syntax(7)).</summary>
     private const string Value = $@"(?:.*\\\n(?>{Comment}\n)*)*.*";
 
     public static bool IsOne(string text) => Start().IsMatch(text);
@@ -22,7 +22,7 @@ internal static partial class SystemdUnit
     public static string? FindPlaceholder(ArgumentWord word) =>
         word.Parts.Where(part => part.Variable is null).SelectMany(part => Placeholder().Matches(part.Text)).FirstOrDefault()?.Value;
 
-    /// <summary>Tells whether a token has an escape of C, which systemd decodes even in quotes, or is a separator of a shell.</summary>
+    /// <summary>True if a token has a C-style escape, which systemd decodes even in quotes, or is a shell's command separator.</summary>
     public static bool ReadsDifferently(string token) => EscapeOrSeparator().IsMatch(token);
 
     /// <summary>Replaces section headers and settings such as <c>Restart=always</c> with as many empty lines.</summary>
@@ -46,14 +46,14 @@ internal static partial class SystemdUnit
     [GeneratedRegex($@"^[ \t]*Environment=(?<value>{Value})", RegexOptions.Multiline)]
     private static partial Regex Variables();
 
-    /// <summary>These lines say how systemd supervises the client, which kubelet does here.</summary>
+    /// <summary>Matches section headers and the settings for supervising the client, which the kubelet does instead of systemd.</summary>
     [GeneratedRegex($@"^[ \t]*(\[\w+\]|(?!ExecStart|(Unset)?Environment)[A-Z]+[a-z]\w*={Value})", RegexOptions.Multiline)]
     private static partial Regex Settings();
 
     [GeneratedRegex(Comment, RegexOptions.Multiline)]
     private static partial Regex Comments();
 
-    /// <summary>The letters are the specifiers of systemd.unit(5), with three that it no longer lists.</summary>
+    /// <summary>Matches a placeholder. The letters are the specifiers in systemd.unit(5), plus three that it no longer lists.</summary>
     [GeneratedRegex(@"%[aAbBcCdDEfgGhHiIjJlLmMnNopPqrRsStTuUvVwWyY%]|\$\{")]
     private static partial Regex Placeholder();
 

@@ -4,7 +4,7 @@ namespace Slipway.Core.Spec;
 /// <param name="Key">Where it is set, such as <c>talos.version</c>.</param>
 internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version, string Key)
 {
-    /// <summary>The key that lets a run change a cluster with the minor after the last known one.</summary>
+    /// <summary>The spec key that allows a version that is one minor version newer than Slipway knows.</summary>
     public const string AllowKey = "allowNewerVersions";
 
     public static IReadOnlyList<UsedVersion> List(ClusterSpec spec) =>
@@ -19,7 +19,7 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
             new(VersionTable.Known.Cilium, spec.Cilium.Version, "cilium.version"),
         ];
 
-    /// <summary>Advice for each version that gets no fixes any more. A simulated cluster needs none.</summary>
+    /// <summary>Returns advice for each version that has reached its end of life. Simulated clusters are skipped.</summary>
     public static IEnumerable<Diagnostic> FindEnded(ClusterSpec spec, string file, DateTimeOffset now)
     {
         if (spec.Cilium.Chart.Kind == ChartSourceKind.StandIn)
@@ -39,7 +39,10 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
 
     public bool IsNewer => Product.IsNewer(Version);
 
-    /// <summary>For a version that <see cref="IsNewer"/>: what to do so that runs change the cluster; null when they do.</summary>
+    /// <summary>
+    /// For a version that <see cref="IsNewer"/>, returns what the operator must do before runs may change the cluster; null if they already
+    /// may.
+    /// </summary>
     /// <param name="isAllowed">The value of <see cref="AllowKey"/>.</param>
     public string? FindObstacle(bool isAllowed) =>
         !Product.IsNext(Version) ? $"update Slipway, or correct {Key}"

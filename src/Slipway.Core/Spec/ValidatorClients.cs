@@ -17,7 +17,7 @@ public static class ValidatorClients
 
     public static IReadOnlyList<string> Names { get; } = [.. s_names.Select(entry => entry.Name)];
 
-    /// <summary>None for a name that is no client's.</summary>
+    /// <summary>Returns the client with this name, or None for any other name.</summary>
     public static ValidatorClient Named(string? name) => s_names.FirstOrDefault(entry => entry.Name == name).Client;
 
     /// <summary>False for a client that only serves RPC.</summary>
@@ -27,16 +27,16 @@ public static class ValidatorClients
     public static string Text(this ValidatorClient client) => s_names.First(entry => entry.Client == client).Name;
 }
 
-/// <summary>The Solana client that a node is for: what it needs of kernel and container runtime follows from it.</summary>
+/// <summary>The Solana client that a node is tuned for. It determines the kernel and container runtime settings.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ValidatorClient
 {
-    /// <summary>None that Slipway knows: a database, a bare control plane.</summary>
+    /// <summary>No client that Slipway knows, as on a database node or a plain control plane.</summary>
     None,
 
     Agave,
 
-    /// <summary>Agave that sends by AF_XDP.</summary>
+    /// <summary>Agave that transmits through AF_XDP.</summary>
     AgaveXdp,
 
     Firedancer,

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Spec;
 
-/// <summary>Lists what a validator needs of its CPU (docs.anza.xyz/operations/requirements).</summary>
+/// <summary>A validator's CPU requirements (docs.anza.xyz/operations/requirements).</summary>
 internal static class ValidatorHardware
 {
     public const int MinThreads = 24;

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Which nodes the validator policies are about: workers whose profile has a Solana client, and whatever else the spec labels so. A
-/// policy finds them by a label of the node.
+/// Identifies the nodes that the validator policies apply to: workers whose profile has a Solana client, and any node that the spec labels
+/// as a validator. Network policies select them by a node label.
 /// </summary>
 /// <remarks>
 /// The label must not be under kubernetes.io: Cilium's default label filter drops those from a host's identity, and a
@@ -21,15 +21,17 @@ public static class ValidatorNodes
 
     public static IReadOnlyList<NodeSpec> Find(ClusterSpec spec) => [.. spec.Nodes.Where(Contains)];
 
-    /// <summary>The profile that a hint names: the spec's own for validators, such as that of 'init', else the built-in one.</summary>
+    /// <summary>
+    /// Returns the profile to suggest in a hint: a validator profile from the spec, such as the one from 'init', or else the built-in
+    /// 'agave'.
+    /// </summary>
     public static string SuggestProfile(ClusterSpec spec) =>
         spec.Profiles.FirstOrDefault(profile => profile.Value.Client is ValidatorClient.Agave or ValidatorClient.AgaveXdp).Key ?? "agave";
 
     /// <summary>
-    /// The Kubernetes labels that the node's machine config has to set: the spec's own, and the role for a worker that is for a Solana
-    /// client.
-    /// A role in the spec wins. A node with another profile (a database, say) would lose its ports to the default deny, so it has to be
-    /// labelled by hand.
+    /// Returns the Kubernetes labels for the node's machine config: those in the spec, plus the validator role for a worker with a Solana
+    /// client. A role in the spec takes precedence. Other nodes, such as a database, get the role only by hand, because the default-deny
+    /// policy would block their ports.
     /// </summary>
     public static IReadOnlyDictionary<string, string> LabelsOf(NodeSpec node)
     {

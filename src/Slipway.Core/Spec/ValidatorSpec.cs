@@ -1,6 +1,8 @@
 namespace Slipway.Core.Spec;
 
-/// <summary>A validator that 'slipway up' runs: on one node, or on two that take turns as holder of its identity and as spare.</summary>
+/// <summary>
+/// A validator that 'slipway up' deploys, on one node or on two. Of two nodes, one holds the identity and the other is the spare.
+/// </summary>
 internal sealed record ValidatorSpec
 {
     public required string Name { get; init; }
@@ -10,10 +12,10 @@ internal sealed record ValidatorSpec
     /// <summary>Null lets Slipway guess the build from the image.</summary>
     public ClientBuild? Build { get; init; }
 
-    /// <summary>Names of one or two nodes. The first gets the identity while none has had it.</summary>
+    /// <summary>The names of one or two nodes. The first node is the initial holder of the identity.</summary>
     public required IReadOnlyList<string> Nodes { get; init; }
 
-    /// <summary>Null for a cluster that the arguments name.</summary>
+    /// <summary>The public Solana cluster; null if the arguments define the cluster.</summary>
     public PublicCluster? Cluster { get; init; }
 
     /// <summary>Null for a validator that does not vote.</summary>
@@ -41,14 +43,14 @@ internal sealed record ValidatorSpec
     /// <summary>Names of Secrets whose keys become variables.</summary>
     public IReadOnlyList<string> VariablesFrom { get; init; } = [];
 
-    /// <summary>Null follows the machine.</summary>
+    /// <summary>The memory limit; null derives it from the machine's memory.</summary>
     public string? Memory { get; init; }
 
     public PatchRef? Patch { get; init; }
 
     public bool HasRpcService { get; init; }
 
-    /// <summary>Only the daemon reads this, so it is no part of <see cref="Describe"/>.</summary>
+    /// <summary>The failover mode. <see cref="Describe"/> omits it, because only the daemon reads it.</summary>
     public FailoverMode Failover { get; init; }
 
     public static string RpcServiceName(string validator) => $"{validator}-rpc";
@@ -68,12 +70,12 @@ internal sealed record ValidatorSpec
         ];
 }
 
-/// <summary>This setting says what the daemon does when a validator's holder stops working.</summary>
+/// <summary>What the daemon does when a validator's holder stops working.</summary>
 internal enum FailoverMode
 {
     Off,
 
-    /// <summary>The daemon says what it would have done.</summary>
+    /// <summary>The daemon only reports what it would have done.</summary>
     Report,
 
     On,

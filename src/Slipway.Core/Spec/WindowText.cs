@@ -6,7 +6,7 @@ namespace Slipway.Core.Spec;
 /// <summary>The three parts of a maintenance window as people write them. A part that cannot be read is null.</summary>
 internal sealed partial record WindowText(HashSet<DayOfWeek>? Days, (TimeSpan Start, TimeSpan End)? Hours, TimeZoneInfo? Zone)
 {
-    /// <summary>Names the first part that is wrong; null when none is.</summary>
+    /// <summary>A hint for the first invalid part; null if all parts are valid.</summary>
     public string? Hint =>
         Days is null ? "begin with the days, such as Sat, Sat,Sun, Mon-Fri or daily"
         : Hours is null ? "write the hours after the days as one range from 00:00 to 24:00, such as 02:00-06:00 or 22:00-02:00"
@@ -47,7 +47,7 @@ internal sealed partial record WindowText(HashSet<DayOfWeek>? Days, (TimeSpan St
         return days.Count > 0 ? days : null;
     }
 
-    /// <summary>From Sa to Saturdays; negative for another word.</summary>
+    /// <summary>Returns the number of a weekday, in any spelling from 'Sa' to 'Saturdays'; negative for any other word.</summary>
     private static int DayNumber(string word) =>
         Array.FindIndex(Enum.GetNames<DayOfWeek>(), day =>
             word.Length >= 2 && $"{day}s".StartsWith(word, StringComparison.OrdinalIgnoreCase)
@@ -79,7 +79,10 @@ internal sealed partial record WindowText(HashSet<DayOfWeek>? Days, (TimeSpan St
             ? time.ToTimeSpan()
         : null;
 
-    /// <summary>The hours begin with the first digit. The zone is the last word, if that is none of theirs.</summary>
+    /// <summary>
+    /// Splits a window into its parts. The hours begin at the first digit. The zone is the last word, unless that is part of the hours,
+    /// such as 'pm'.
+    /// </summary>
     [GeneratedRegex(
         @"^(?<days>[^0-9]*)(?<hours>.*?)( +(?![AaPp][Mm]$)(?<zone>[A-Za-z+][A-Za-z0-9_+:/-]*))?$",
         RegexOptions.ExplicitCapture

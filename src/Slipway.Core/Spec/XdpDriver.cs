@@ -3,15 +3,15 @@ using System.ComponentModel;
 namespace Slipway.Core.Doctor;
 
 /// <summary>
-/// XDP capabilities of a NIC driver, on x86 with pages of 4 KiB. From public driver tables, not from a trial on the NIC itself.
+/// The XDP capabilities of a NIC driver on x86 with 4 KiB pages. The values come from public driver tables, not from tests on the NICs.
 /// </summary>
-/// <param name="Frags">Takes frames that span pages, which an MTU above <paramref name="MaxMtu"/> needs.</param>
+/// <param name="Frags">True if the driver accepts frames that span pages, which an MTU above <paramref name="MaxMtu"/> requires.</param>
 /// <param name="MaxMtu">Largest MTU of a program without fragments; 0 when it is not known.</param>
 /// <param name="Note">Extra note for the operator; null when there is nothing.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record XdpDriver(string Name, bool Frags, int MaxMtu, string? Note = null)
 {
-    /// <summary>Null for a driver of which no native XDP is known.</summary>
+    /// <summary>Returns null if the driver is not known to support native XDP.</summary>
     public static XdpDriver? Find(string name) => NicDriver.Find(name)?.Xdp;
 
     /// <summary>Whether native XDP attaches at this MTU, as far as the tables say.</summary>

@@ -8,26 +8,30 @@ public sealed record XdpSpec
 {
     public FilterMode Mode { get; init; } = FilterMode.Off;
 
-    /// <summary>Version of the extension on the nodes; null for whichever their installer has.</summary>
+    /// <summary>The required extension version on the nodes; null accepts the version in their installer.</summary>
     public ReleaseVersion? Version { get; init; }
 
-    /// <summary>Null: nobody's stake is known, so no sender has priority.</summary>
+    /// <summary>The stake source. If null, no stakes are known and no sender has priority.</summary>
     public StakeSpec? Stake { get; init; }
 
     /// <summary>Networks that count as known senders although they are not in gossip, such as a feed of shreds.</summary>
     public IReadOnlyList<string> Known { get; init; } = [];
 
-    /// <summary>Null: the agent's defaults.</summary>
+    /// <summary>Overrides for the rate limits; null keeps the agent's defaults.</summary>
     public LimitsSpec? Limits { get; init; }
 
-    /// <summary>Strangers' excess goes into the <see cref="Layouts.NodeQuarantine"/>, and is not dropped at once.</summary>
+    /// <summary>
+    /// True to send excess packets from unknown senders to the <see cref="Layouts.NodeQuarantine"/> instead of dropping them at once.
+    /// </summary>
     internal bool Quarantine { get; init; }
 
-    /// <summary>Null: packets pass unchanged.</summary>
+    /// <summary>The marks for accepted packets; null leaves packets unchanged.</summary>
     internal MarksSpec? Marks { get; init; }
 }
 
-/// <summary>The filter puts these marks on the packets that it passes. Once one group has a DSCP, the others get 0.</summary>
+/// <summary>
+/// The marks that the filter sets on accepted packets. If one class of senders has a DSCP value, classes without a value get 0.
+/// </summary>
 internal sealed record MarksSpec
 {
     public int? StakedDscp { get; init; }
@@ -49,7 +53,9 @@ public enum FilterMode
 
     Enforce,
 
-    /// <summary>Enforces in a flood, and observes otherwise. Peers are dropped only after the node has lost packets.</summary>
+    /// <summary>
+    /// Enforces during a flood, and observes otherwise. Packets from peers are dropped only after the node has lost packets.
+    /// </summary>
     Guard,
 }
 
@@ -69,21 +75,21 @@ public sealed record LimitsSpec
 
     public GroupLimitsSpec? Staked { get; init; }
 
-    /// <summary>Limits for ports of one role, such as <c>serve-repair</c>; they have no roles of their own.</summary>
+    /// <summary>Rate limits for the ports of one role, such as <c>serve-repair</c>. Roles cannot be nested.</summary>
     public IReadOnlyDictionary<string, LimitsSpec>? Roles { get; init; }
 }
 
-/// <summary>The limits of one group of senders.</summary>
+/// <summary>The rate limits of one class of senders.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupLimitsSpec
 {
-    /// <summary>For each sender.</summary>
+    /// <summary>The rate limit for each sender.</summary>
     public RateSpec? Source { get; init; }
 
-    /// <summary>For all senders of the group together.</summary>
+    /// <summary>The rate limit shared by all senders of the class.</summary>
     public RateSpec? Total { get; init; }
 
-    /// <summary>Strangers only: for all of them together that were not heard before.</summary>
+    /// <summary>The rate limit shared by all senders that the filter has not seen before. Applies only to unknown senders.</summary>
     public RateSpec? Newcomers { get; init; }
 }
 
@@ -94,18 +100,18 @@ public sealed record RateSpec
     /// <summary>Null for no limit.</summary>
     public int? PacketsPerSecond { get; init; }
 
-    /// <summary>Null for the packets of one second.</summary>
+    /// <summary>The bucket's size; null means one second's worth of packets.</summary>
     public int? Burst { get; init; }
 }
 
-/// <summary>Where the filter's agents learn who has stake. Exactly one of the two.</summary>
+/// <summary>The source from which the filter's agents learn the stakes. Exactly one of RPC and file is set.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StakeSpec
 {
-    /// <summary>A Solana RPC: by https, or the validator's own on the node by http.</summary>
+    /// <summary>The URL of a Solana RPC: HTTPS, or HTTP for the validator on the same node.</summary>
     public Uri? Rpc { get; init; }
 
-    /// <summary>Path of a list, absolute or relative to cluster.yaml, that travels in the machine config.</summary>
+    /// <summary>The path of a stake list, absolute or relative to cluster.yaml. The list is embedded in the machine config.</summary>
     public string? File { get; init; }
 
     /// <summary>Line in the spec, for findings.</summary>

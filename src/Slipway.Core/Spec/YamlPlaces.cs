@@ -3,10 +3,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Where the values of a YAML text begin and end in it.</summary>
+/// <summary>Finds the character positions at which values begin and end in YAML text.</summary>
 internal sealed class YamlPlaces(string text)
 {
-    /// <summary>Index of a mark, which counts lines and columns from 1.</summary>
+    /// <summary>Converts a parser mark, whose lines and columns start at 1, to a character index.</summary>
     public int Index(YamlDotNet.Core.Mark mark)
     {
         var at = 0;
@@ -15,12 +15,12 @@ internal sealed class YamlPlaces(string text)
             at = text.IndexOf('\n', at) + 1;
         }
 
-        // The parser does not see a byte order mark.
+        // The parser does not count a byte order mark.
         var hidden = mark.Line == 1 && text.StartsWith('\uFEFF') ? 1 : 0;
         return Math.Min(at + (int)mark.Column - 1 + hidden, text.Length);
     }
 
-    /// <summary>Index behind the last character of a value. Of a collection the parser only tells where it begins.</summary>
+    /// <summary>Returns the index after a value's last character. For a collection, the parser reports only where it begins.</summary>
     public int End(YamlNode node)
     {
         var end = node switch
@@ -45,7 +45,9 @@ internal sealed class YamlPlaces(string text)
         return end;
     }
 
-    /// <summary>Behind the last value of a flow collection there are only blanks, a comma and comments before its bracket.</summary>
+    /// <summary>
+    /// Returns the index after a flow collection's closing bracket. Only whitespace, a comma and comments can follow its last value.
+    /// </summary>
     private int BehindBracket(int at)
     {
         while (at < text.Length && text[at] is not ('}' or ']'))

@@ -14,7 +14,7 @@ namespace Slipway.Extension.Building;
 /// </summary>
 public static class ExtensionBuilder
 {
-    /// <summary>The manifest contains the extension's name and version, which are also the default image reference.</summary>
+    /// <summary>The default image reference, made of the extension's name and the version in its manifest.</summary>
     public static ImageReference DefaultReference { get; } = new() { Repository = ExtensionLayout.Name, Tag = OwnManifest().Version };
 
     /// <exception cref="BadInputException">The agent or the BPF object has the wrong format.</exception>

@@ -6,7 +6,7 @@ public sealed record ExtensionContent
     /// <summary>The node agent: a static executable for Linux.</summary>
     public required ReadOnlyMemory<byte> Agent { get; init; }
 
-    /// <summary>Name of the agent in findings.</summary>
+    /// <summary>The agent's file name, for findings.</summary>
     public required string AgentFile { get; init; }
 
     /// <summary>The compiled XDP program: a BPF object.</summary>

@@ -8,21 +8,21 @@ public sealed record CheckLimits
 {
     public static CheckLimits Default { get; } = new();
 
-    /// <summary>Bytes of index, manifest or configuration.</summary>
+    /// <summary>The maximum size in bytes of an index, manifest or image configuration.</summary>
     public int Document { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>Bytes of a file of the extension that is read, such as its manifest.</summary>
+    /// <summary>The maximum size in bytes of an extension file whose content is checked, such as its manifest.</summary>
     public int ReadFile { get; init; } = 1024 * 1024;
 
-    /// <summary>Bytes of all layers together, unpacked.</summary>
+    /// <summary>The maximum unpacked size in bytes of all layers together.</summary>
     public long Unpacked { get; init; } = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>Files and folders in all layers.</summary>
+    /// <summary>The maximum number of files and directories in all layers.</summary>
     public int Entries { get; init; } = 200_000;
 
-    /// <summary>Images in one layout: as many as there are platforms.</summary>
+    /// <summary>The maximum number of images in a layout, which has one image per platform.</summary>
     public int Images { get; init; } = 32;
 
-    /// <summary>Size in bytes from which a warning is given, because extensions stay in the node's memory.</summary>
+    /// <summary>The unpacked size in bytes above which the check warns, because extensions stay in the node's memory.</summary>
     public long Comfortable { get; init; } = 512L * 1024 * 1024;
 }

@@ -11,7 +11,7 @@ public sealed record CheckedImage
     /// <summary>Digest of the image's manifest, for pinned references.</summary>
     public required string Digest { get; init; }
 
-    /// <summary>Null when it could not be read.</summary>
+    /// <summary>The extension's manifest; null if it could not be read.</summary>
     public ExtensionManifest? Extension { get; init; }
 
     /// <summary>Bytes of all layers as they are stored.</summary>

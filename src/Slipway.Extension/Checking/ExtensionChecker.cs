@@ -95,7 +95,7 @@ public sealed record CheckReport
     /// <summary>The tar file or folder, as the user wrote it.</summary>
     public required string Image { get; init; }
 
-    /// <summary>One for each platform.</summary>
+    /// <summary>One image for each platform.</summary>
     public required IReadOnlyList<CheckedImage> Images { get; init; }
 
     public required IReadOnlyList<Diagnostic> Findings { get; init; }

@@ -130,7 +130,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
         path == ExtensionLayout.Manifest
         || path.StartsWith(ExtensionLayout.Rootfs + ExtensionLayout.Services + "/", StringComparison.Ordinal);
 
-    /// <summary>Every path below a folder; <c>0</c> is the character after the slash.</summary>
+    /// <summary>Lists every path below a folder. The range ends at <c>0</c>, the character that follows the slash in ASCII.</summary>
     private IEnumerable<string> Below(string folder) =>
         _paths.GetViewBetween(folder + "/", folder + "0").Where(path => path.Length > folder.Length && path[folder.Length] == '/');
 

@@ -44,7 +44,7 @@ internal sealed class FindingList(string image)
         }
     }
 
-    /// <summary>Names come from the archive and may contain control characters.</summary>
+    /// <summary>Truncates a path and replaces its control characters, because it comes from an untrusted archive.</summary>
     private static string Printable(string path) =>
         string.Concat((path.Length > 200 ? path[..200] + "…" : path).Select(c => char.IsControl(c) ? '?' : c));
 }

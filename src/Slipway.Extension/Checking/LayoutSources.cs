@@ -29,6 +29,6 @@ internal static class LayoutSources
 internal interface ILayoutSource : IDisposable
 {
     /// <summary>Content and size of the file; null when it does not exist.</summary>
-    /// <param name="path">As <see cref="Oci.LayoutFiles"/> defines it; never a path from the image itself.</param>
+    /// <param name="path">A path from <see cref="Oci.LayoutFiles"/>, never a path taken from the image itself.</param>
     (Stream Content, long Size)? Open(string path);
 }

@@ -4,7 +4,8 @@ namespace Slipway.Extension.Checking;
 internal static class TarNames
 {
     /// <summary>
-    /// <c>./a//b/</c> is <c>a/b</c> and <c>./</c> is empty; null for a name that leads elsewhere or that no file can have.
+    /// Normalizes an entry name: <c>./a//b/</c> becomes <c>a/b</c>, and <c>./</c> becomes empty. Returns null for an invalid name, or one
+    /// that escapes the root.
     /// </summary>
     public static string? Normalize(string name)
     {

@@ -148,7 +148,7 @@ internal sealed class TarScanner(Stream stream)
         }
     }
 
-    /// <summary>Checksum: the sum of the header's bytes, with spaces in the checksum field.</summary>
+    /// <summary>Verifies the header's checksum: the sum of its bytes, with spaces in the checksum field.</summary>
     private static void Verify(ReadOnlySpan<byte> header)
     {
         var sum = 0L;
@@ -201,7 +201,9 @@ internal sealed class TarScanner(Stream stream)
         return value;
     }
 
-    /// <summary>Records of the form <c>length key=value\n</c>, the length counting itself (POSIX pax).</summary>
+    /// <summary>
+    /// Parses POSIX pax records of the form <c>length key=value\n</c>. The length covers the whole record, including its own digits.
+    /// </summary>
     private static (string? Name, string? Link, long? Size) Pax(ReadOnlySpan<byte> records, string? name, string? link, long? size)
     {
         while (records.Length > 0)

@@ -83,7 +83,9 @@ public sealed partial class CompatibilityRange
             };
     }
 
-    /// <summary><c>1.12.x</c> is all from 1.12.0 to below 1.13.0, and <c>1.x</c> all below 2.0.0.</summary>
+    /// <summary>
+    /// Parses a wildcard version. <c>1.12.x</c> covers 1.12.0 up to, but excluding, 1.13.0; <c>1.x</c> ends before 2.0.0.
+    /// </summary>
     private static Func<ReleaseVersion, bool>? Line(string sign, string text)
     {
         var numbers = text.Split('.')[..^1].Where(number => number != "x").ToList();
@@ -107,7 +109,7 @@ public sealed partial class CompatibilityRange
         };
     }
 
-    // Anchored and atomic, or a text that does not match is read again from each of its characters.
+    // The pattern is anchored and atomic, because a mismatch would otherwise be retried from every character.
     [GeneratedRegex(
         @"\G(?>\s*)(?<sign>>=|<=|==|!=|>|<|=|!)?\s*v?(?<version>[0-9][0-9A-Za-z.+\-]*)(?=\s|$|[<>=!])\s*",
         RegexOptions.CultureInvariant

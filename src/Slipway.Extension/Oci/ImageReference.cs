@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Slipway.Extension.Oci;
 
 /// <summary>
-/// <c>registry.example:5000/team/slipway-xdp:0.1.0</c>. The first part is a registry when it holds a dot or a colon or is
-/// <c>localhost</c>, as docker has it (distribution/reference); a name without a registry is a local one.
+/// An image reference such as <c>registry.example:5000/team/slipway-xdp:0.1.0</c>. As in Docker (distribution/reference), the first part is
+/// a registry if it contains a dot or a colon, or is <c>localhost</c>. A name without a registry is local.
 /// </summary>
 public sealed partial record ImageReference
 {

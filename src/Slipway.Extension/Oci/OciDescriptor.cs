@@ -15,7 +15,7 @@ public sealed record OciDescriptor
     public IReadOnlyDictionary<string, string>? Annotations { get; init; }
 }
 
-/// <summary>Go's names: <c>amd64</c>, <c>linux</c>.</summary>
+/// <summary>An image's platform, in Go's names such as <c>amd64</c> and <c>linux</c>.</summary>
 public sealed record OciPlatform
 {
     public required string Architecture { get; init; }

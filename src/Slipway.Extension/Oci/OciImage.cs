@@ -7,7 +7,6 @@ public sealed record OciImage
 
     public required OciPlatform Platform { get; init; }
 
-    /// <summary>The manifest.</summary>
     public required OciBlob Manifest { get; init; }
 
     public required OciBlob Config { get; init; }

@@ -1,8 +1,6 @@
 namespace Slipway.Extension.Oci;
 
-/// <summary>
-/// The kinds of content that an image consists of (OCI image-spec v1.1, media-types.md; docker's older names beside them).
-/// </summary>
+/// <summary>The media types of an image's content (OCI image-spec v1.1, media-types.md), and Docker's older equivalents.</summary>
 internal static class OciMediaTypes
 {
     public const string Index = "application/vnd.oci.image.index.v1+json";

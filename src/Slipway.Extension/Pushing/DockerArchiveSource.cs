@@ -6,8 +6,8 @@ using Slipway.Extension.Oci;
 namespace Slipway.Extension.Pushing;
 
 /// <summary>
-/// Presents an archive in docker's format, which Talos' imager writes, as an OCI layout. Such an archive has the config and the layers,
-/// but no manifest that a registry takes (google/go-containerregistry: pkg/v1/tarball/README.md).
+/// Presents a Docker archive, which Talos' imager writes, as an OCI layout. Such an archive has the config and the layers, but no manifest
+/// that a registry accepts (google/go-containerregistry: pkg/v1/tarball/README.md).
 /// </summary>
 internal sealed class DockerArchiveSource : ILayoutSource
 {
@@ -17,8 +17,8 @@ internal sealed class DockerArchiveSource : ILayoutSource
     private readonly Dictionary<string, string> _stored = [];
     private readonly Dictionary<string, byte[]> _made = [];
 
-    /// <param name="archive">Stays open.</param>
-    /// <exception cref="InvalidDataException">It does not hold exactly one image.</exception>
+    /// <param name="archive">The Docker archive. The caller remains responsible for closing it.</param>
+    /// <exception cref="InvalidDataException">The archive does not contain exactly one image.</exception>
     public DockerArchiveSource(ILayoutSource archive)
     {
         _archive = archive;

@@ -5,24 +5,24 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Extension.Pushing;
 
 /// <summary>
-/// Finds the newest patch of a release in a registry. It asks for one tag after the other, because the list of a repository's tags has
-/// thousands of builds and signatures, on many pages and in no useful order.
+/// Finds the newest patch release in a registry. It probes one tag at a time, because a repository's tag list has thousands of builds and
+/// signatures, on many pages and in no useful order.
 /// </summary>
-/// <param name="Prefix">Stands before the numbers of a tag.</param>
+/// <param name="Prefix">The text before the version number in a tag.</param>
 internal sealed record PatchSearch(string Registry, string Repository, string Prefix)
 {
-    /// <summary>No line has had as many patches; a registry that claims them says yes to everything.</summary>
+    /// <summary>No minor version has had this many patch releases. A registry that reports more is accepting every tag.</summary>
     private const int MaxPatches = 40;
 
-    /// <summary>A mirror may hold a single patch. It is looked for this far above the known one.</summary>
+    /// <summary>How many patch releases above the missing one to search, because a mirror may have only a single patch release.</summary>
     private const int Lookahead = 5;
 
     private const string Manifests =
         "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
         + "application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
-    /// <summary>Follows the patches upwards from a known release. Returns null when the registry lacks that release.</summary>
-    /// <exception cref="SlipwayException">The registry does not answer, or its answers make no sense.</exception>
+    /// <summary>Probes successive patch releases, starting at a known release. Returns null if the registry lacks that release.</summary>
+    /// <exception cref="SlipwayException">The registry does not respond, or its responses are implausible.</exception>
     public async Task<ReleaseVersion?> FindNewestAsync(HttpClient http, ReleaseVersion known, CancellationToken cancellationToken)
     {
         var session = new RegistrySession(http, Registry, credential: null);
@@ -32,7 +32,7 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
             var tried = new ReleaseVersion(known.Major, known.Minor, patch);
             if (!await HasAsync(session, tried, cancellationToken))
             {
-                // A pre-release exists before its release does.
+                // The known version may be a pre-release whose final release does not exist yet.
                 return newest ?? (known < tried ? known : null);
             }
 
@@ -42,8 +42,8 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
         throw Failure("claims to have every tag");
     }
 
-    /// <summary>Finds the newest other patch in the line of a release that the registry lacks.</summary>
-    /// <exception cref="SlipwayException">The registry does not answer, or has none.</exception>
+    /// <summary>Finds the newest available patch release with the same minor version as a release that the registry lacks.</summary>
+    /// <exception cref="SlipwayException">The registry does not respond, or has no other patch release.</exception>
     public async Task<ReleaseVersion> FindOtherAsync(HttpClient http, ReleaseVersion missing, CancellationToken cancellationToken)
     {
         var session = new RegistrySession(http, Registry, credential: null);

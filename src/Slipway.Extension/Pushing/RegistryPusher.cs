@@ -8,7 +8,8 @@ using Slipway.Extension.Oci;
 namespace Slipway.Extension.Pushing;
 
 /// <summary>
-/// Pushes a layout's image to a registry (OCI distribution-spec v1.1: blobs that are missing, then manifests, the named one last).
+/// Pushes a layout's image to a registry (OCI distribution-spec v1.1): first the missing blobs, then the manifests, with the tagged
+/// manifest last.
 /// </summary>
 /// <param name="http">HTTP client; its timeout must allow the slowest upload.</param>
 public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredential?> credentials)

@@ -18,7 +18,9 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
     /// <summary>Uses http for registries on localhost, as docker does.</summary>
     public Uri Root { get; } = new($"{(IsThisMachine(HostOf(registry)) ? "http" : "https")}://{ApiHost(registry)}/v2/");
 
-    /// <summary>Docker Hub has one name in references, another in saved logins, and a third for its API.</summary>
+    /// <summary>
+    /// Maps Docker Hub's names to its API host. Docker Hub has one name in references, another in saved logins, and a third for its API.
+    /// </summary>
     public static string ApiHost(string name) => name is "docker.io" or "index.docker.io" ? "registry-1.docker.io" : name;
 
     /// <param name="request">Creates the request; called again when the registry requires a login.</param>

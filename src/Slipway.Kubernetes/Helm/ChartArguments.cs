@@ -7,7 +7,7 @@ namespace Slipway.Kubernetes.Helm;
 /// <summary>Builds the helm arguments for each kind of chart source.</summary>
 internal static class ChartArguments
 {
-    /// <param name="workFolder">Folder for the copy of the stand-in chart.</param>
+    /// <param name="workFolder">The directory for the copy of the stub chart.</param>
     public static IReadOnlyList<string> For(ChartSource chart, string version, string workFolder)
     {
         // Chart versions have no leading v.
@@ -29,7 +29,10 @@ internal static class ChartArguments
         };
     }
 
-    /// <summary>Checks the chart itself, because helm ignores --version for local charts.</summary>
+    /// <summary>
+    /// True if helm gets the chart as a local path. The caller must then check the chart's version, because helm ignores --version for
+    /// local charts.
+    /// </summary>
     public static bool IsLocal(ChartSource chart) =>
         chart.Digest is not null || chart.Kind is ChartSourceKind.Folder or ChartSourceKind.Archive;
 
@@ -37,7 +40,9 @@ internal static class ChartArguments
         new(FailureReason.BadInput, $"cilium.chart: {found}") { Expected = expected };
 }
 
-/// <summary>The rehearsal's replacement for Cilium's chart. It is installed beside the program, together with slipway-rehearsal.</summary>
+/// <summary>
+/// The stub that replaces Cilium's chart in a rehearsal. It is installed next to the program, together with slipway-rehearsal.
+/// </summary>
 public static class StandInChart
 {
     private const string Version = "0.0.0-standin";

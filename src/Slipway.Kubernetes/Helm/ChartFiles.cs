@@ -9,7 +9,7 @@ namespace Slipway.Kubernetes.Helm;
 internal static class ChartFiles
 {
     /// <param name="chart">A folder or a .tgz.</param>
-    /// <returns>The texts by their path in the chart.</returns>
+    /// <returns>The files' contents, by their path in the chart.</returns>
     /// <exception cref="SlipwayException">BadInput: the chart cannot be read, or is too large.</exception>
     public static IReadOnlyDictionary<string, string> Read(string chart)
     {
@@ -49,7 +49,7 @@ internal static class ChartFiles
         using var tar = new TarReader(unpacked);
         while (tar.GetNextEntry() is { } entry)
         {
-            // Everything lies in a folder with the chart's name.
+            // The archive stores all files under a directory with the chart's name.
             if (entry.DataStream is { } data && entry.Name.Split('/', 2) is [_, var path])
             {
                 yield return (path, entry.Length, () => new StreamReader(data).ReadToEnd());

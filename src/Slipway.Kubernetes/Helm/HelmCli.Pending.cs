@@ -9,7 +9,9 @@ namespace Slipway.Kubernetes.Helm;
 /// <summary>Repairs releases that a killed helm left pending; helm refuses to change them.</summary>
 public sealed partial class HelmCli
 {
-    /// <summary>For the calls that Slipway makes itself. helm reads <c>HTTPS_PROXY</c> from the environment that it inherits.</summary>
+    /// <summary>
+    /// The proxy for the API calls that Slipway makes itself. helm reads <c>HTTPS_PROXY</c> from its inherited environment.
+    /// </summary>
     public ProxySettings Proxy { get; init; } = ProxySettings.None;
 
     /// <remarks>

@@ -6,7 +6,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Kubernetes.Helm;
 
-/// <summary>Trying a chart before a run changes anything.</summary>
+/// <summary>Validates a chart and its values before a run changes anything.</summary>
 public sealed partial class HelmCli
 {
     async Task<IReadOnlyDictionary<string, string>> IHelm.TryChartAsync(
@@ -17,7 +17,7 @@ public sealed partial class HelmCli
     {
         var source = rendering.Chart;
         var version = rendering.ChartVersion;
-        // It takes all values.
+        // The stub chart accepts any values.
         if (source.Kind == ChartSourceKind.StandIn)
         {
             return new Dictionary<string, string>();
@@ -52,7 +52,7 @@ public sealed partial class HelmCli
         var result = await TemplateAsync(rendering, [chart], cancellationToken);
         if (result.ExitCode != 0 && cluster is not null)
         {
-            // The chart may have missed something that the cluster has, such as Prometheus' CRDs.
+            // Offline rendering may have failed for lack of something that the cluster has, such as Prometheus' CRDs.
             result = await RunAsync(
                 new HelmTarget(rendering.Release, rendering.Namespace, cluster),
                 ["upgrade", rendering.Release, chart, "--install", "--dry-run=server", "--values", "-"],
@@ -63,7 +63,7 @@ public sealed partial class HelmCli
             );
         }
 
-        // helm tries nothing on a release that a killed helm left pending, and only the run can repair that.
+        // Ignore a release that a killed helm left pending. helm refuses a dry run on it, and only the real run can repair it.
         if (result.ExitCode != 0 && HelmErrors.From(result, Describe(rendering)) is { Reason: not FailureReason.NotYet } error)
         {
             throw error;

@@ -44,7 +44,7 @@ public sealed partial class HelmCli
         );
     }
 
-    /// <summary>Runs an upgrade or a rollback, and once more by force if only manual edits are in its way.</summary>
+    /// <summary>Runs an upgrade or a rollback, and retries it with --force-conflicts if only manual edits conflict with it.</summary>
     private async Task<HelmResult> ApplyAsync(
         HelmTarget target,
         IReadOnlyList<string> arguments,
@@ -111,7 +111,7 @@ public sealed partial class HelmCli
 
     public async Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken)
     {
-        // It gets whichever version is asked for.
+        // The stub chart is given whichever version is requested.
         if (chart.Kind == ChartSourceKind.StandIn)
         {
             return;

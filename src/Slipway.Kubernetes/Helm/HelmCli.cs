@@ -13,7 +13,7 @@ namespace Slipway.Kubernetes.Helm;
 /// helm itself is killed, the release stays pending and <see cref="ClearPendingAsync"/> repairs it.
 /// </summary>
 /// <param name="program">Path of helm; null to search for it at the first call, so that commands that only read work without it.</param>
-/// <param name="workFolder">Folder for helm's caches, its kubeconfig and the stand-in chart; kept between runs.</param>
+/// <param name="workFolder">The directory for helm's caches, its kubeconfig and the stub chart. It is kept between runs.</param>
 public sealed partial class HelmCli(string? program, string workFolder, TimeProvider time) : IHelm
 {
     private const string Kubeconfig = "kubeconfig";
@@ -57,7 +57,7 @@ public sealed partial class HelmCli(string? program, string workFolder, TimeProv
     {
         var fallback = await FindFallbackAsync(target.Access, cancellationToken);
         TemporarySecretFile.DeleteAbandoned(workFolder, Kubeconfig);
-        // Always use a generated kubeconfig, because helm would run programs named in others. It has administrator rights.
+        // Always generate the kubeconfig, because helm would run any program that another one names. It grants administrator rights.
         using var kubeconfig = TemporarySecretFile.Create(workFolder, Kubeconfig, target.Access.ToKubeconfig());
         return await Helm.RunAsync(
             [.. arguments, "--namespace", target.Namespace, "--kubeconfig", kubeconfig.Path, .. fallback],
@@ -69,7 +69,7 @@ public sealed partial class HelmCli(string? program, string workFolder, TimeProv
         );
     }
 
-    /// <summary>The flags that lead helm to a control plane; none while the endpoint is ready.</summary>
+    /// <summary>Returns the flags that point helm directly at a control plane; empty while the endpoint is ready.</summary>
     private async Task<IReadOnlyList<string>> FindFallbackAsync(KubernetesAccess access, CancellationToken cancellationToken)
     {
         if (access.Fallbacks.Count == 0)

@@ -7,7 +7,9 @@ namespace Slipway.Kubernetes.Helm;
 /// <summary>Finds the reason in helm's output. The whole output is shown, because helm 4 prints the cause before the last line.</summary>
 internal static partial class HelmErrors
 {
-    /// <summary>Repositories choose what stands between these words, and backtracking over it could take hours.</summary>
+    /// <summary>
+    /// Matches a failed chart download. The repository controls the text between the words, and backtracking over it could take hours.
+    /// </summary>
     private static readonly Regex s_fetching = new(
         """(looks like ".*" is not a valid chart repository|failed to (download|fetch|perform "FetchReference")"""
             + """|chart ".*" .*not found|repo .* not found|path ".*" not found)""",

@@ -52,7 +52,8 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         var watchdog = new Watchdog(forceful, memory);
         var command = Cli.Wrap(program)
             .WithArguments(arguments)
-            // After 'sudo -u' the user's folder may be closed to us, and helm would prefer a folder "cilium" there to the repository.
+            // After 'sudo -u', the current directory may be inaccessible. helm would also prefer a "cilium" directory there to the
+            // repository.
             .WithWorkingDirectory("/")
             .WithValidation(CommandResultValidation.None)
             .WithEnvironmentVariables(Environment())
@@ -140,7 +141,7 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or Win32Exception)
         {
-            // It has just exited.
+            // The process has just exited.
             return 0;
         }
     }

@@ -10,7 +10,7 @@ internal sealed record HelmRevision(ManifestId Secret, int Revision, string Stat
     /// <summary>True when the revision was active, so that helm can roll back to it.</summary>
     public bool WasDeployed => Status is "deployed" or "superseded";
 
-    /// <exception cref="Core.Failures.SlipwayException">The Secret has no number (Helm).</exception>
+    /// <exception cref="Core.Failures.SlipwayException">The Secret's name does not end with a revision number (Helm).</exception>
     public static HelmRevision From(string ns, JsonObject secret)
     {
         var id = new ManifestId("v1", "Secret", ns, (string?)secret["metadata"]?["name"] ?? "");

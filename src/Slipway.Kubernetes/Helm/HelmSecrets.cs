@@ -8,7 +8,7 @@ namespace Slipway.Kubernetes.Helm;
 /// <summary>Removes secrets from helm's output: kubeconfig credentials, PEM keys, passwords in URLs, bearer tokens.</summary>
 internal sealed partial class HelmSecrets
 {
-    /// <summary>helm quotes whole answers of chart repositories in one line.</summary>
+    /// <summary>Limits the line length, because helm quotes a chart repository's whole response on one line.</summary>
     private const int LongestLine = 8 * 1024;
 
     private readonly IReadOnlyList<string> _values;
@@ -27,7 +27,7 @@ internal sealed partial class HelmSecrets
     public static HelmSecrets In(KubernetesAccess access, Sensitive? sent) =>
         new([SecretsYaml.Encode(access.Client.Key!.Reveal())], sent is null ? null : QuotedSecrets.InValues(sent));
 
-    /// <param name="sent">Values passed to a helm that needs no cluster.</param>
+    /// <param name="sent">The values passed to a helm command that needs no cluster.</param>
     public static HelmSecrets InValues(Sensitive sent) => new([], QuotedSecrets.InValues(sent));
 
     public string Redact(string text)
@@ -37,7 +37,7 @@ internal sealed partial class HelmSecrets
         text = Pem().Replace(text, Sensitive.Mask);
         text = UserInfo().Replace(text, $"{Sensitive.Mask}@");
         text = Bearer().Replace(text, $"$1{Sensitive.Mask}");
-        // Only now: nobody would recognize half a secret.
+        // Truncate only after masking, because a truncated secret would no longer be recognized.
         return text.Length <= LongestLine ? text : string.Join('\n', text.Split('\n').Select(Shorten));
     }
 
@@ -49,7 +49,7 @@ internal sealed partial class HelmSecrets
     )]
     private static partial Regex Pem();
 
-    // Begins at the slashes: a search for the scheme before them takes hours in a long text.
+    // The match begins after the slashes, because searching for the scheme first takes hours in a long text.
     [GeneratedRegex(@"(?<=[a-z0-9+.-]://)[^\s/@:]+:[^\s/@]*@", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex UserInfo();
 

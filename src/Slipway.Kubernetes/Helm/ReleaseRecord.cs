@@ -15,7 +15,8 @@ namespace Slipway.Kubernetes.Helm;
 internal static class ReleaseRecord
 {
     /// <summary>
-    /// A label of the release, whose value is the revision that Slipway made. helm copies labels to later revisions, whoever makes them.
+    /// A release label with the number of the revision that Slipway created. The number is needed because helm copies labels to later
+    /// revisions, including those that others create.
     /// </summary>
     public const string OwnRevision = "slipway.dev/revision";
 
@@ -24,7 +25,7 @@ internal static class ReleaseRecord
     /// <summary>A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
     private const int MaxBytes = 16 << 20;
 
-    /// <summary>Values are compared one by one, which takes far more memory than their text.</summary>
+    /// <summary>Limits the size of the values, because comparing them takes far more memory than their text.</summary>
     private const int MaxValueBytes = 1 << 20;
 
     /// <exception cref="SlipwayException">The record is damaged or has another format (Helm).</exception>
@@ -40,14 +41,14 @@ internal static class ReleaseRecord
             using var json = Unpack(revision.Secret, (string?)secret["data"]?["release"] ?? "");
             using var record = JsonDocument.Parse(json, ApiAnswer.Options);
             var chart = record.RootElement.GetProperty("chart").GetProperty("metadata");
-            // helm leaves empty values out. Writing them again finds broken text now, and not in the planner.
+            // helm omits empty values. Serializing them here detects invalid text early, instead of in the planner.
             var values = record.RootElement.TryGetProperty("config", out var config) ? ReadValues(revision.Secret, config) : null;
             return new ReleaseObservation(
                 name,
                 revision.Secret.Namespace,
                 revision.Revision,
                 ReadName(record.RootElement.GetProperty("info"), "status"),
-                // Flux appends the chart's digest as build metadata, which makes no other version (SemVer, rule 10).
+                // Flux appends the chart's digest as build metadata, which does not change the version (SemVer, rule 10).
                 $"{ReadName(chart, "name")}-{ReadName(chart, "version").Split('+')[0]}",
                 values?.AsObject() ?? []
             )
@@ -60,7 +61,7 @@ internal static class ReleaseRecord
         catch (Exception error)
             when (error is FormatException or InvalidDataException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            // Without the cause: it can quote the values.
+            // Omit the inner exception, because it may quote the values.
             throw Damaged(revision.Secret, "its data is not a helm release");
         }
     }
@@ -82,13 +83,13 @@ internal static class ReleaseRecord
             ? JsonSerializer.SerializeToNode(config, ValuesJson.Default.JsonElement)
             : throw Damaged(secret, $"its values exceed {MaxValueBytes >> 20} MiB");
 
-    /// <summary>Accepts only one short line: these texts go into plans and logs.</summary>
+    /// <summary>Reads a string, and rejects anything but one short line, because the text appears in plans and logs.</summary>
     private static string ReadName(JsonElement parent, string key) =>
         parent.GetProperty(key).GetString() is { Length: <= 250 } text && !text.Any(char.IsControl) ? text : throw new FormatException(key);
 
     private static MemoryStream Unpack(ManifestId secret, string data)
     {
-        // Kubernetes adds a second base64 to helm's.
+        // The data is base64-encoded twice: by helm and by Kubernetes.
         var packed = Convert.FromBase64String(Encoding.ASCII.GetString(Convert.FromBase64String(data)));
         using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
         var json = new MemoryStream();

@@ -3,16 +3,18 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Comparing;
 
-/// <summary>A difference as it is shown, and its two sides as they are, with their secrets.</summary>
+/// <summary>A difference in its redacted form for display, together with its two unredacted values.</summary>
 internal sealed record ChangedNode(ConfigChange Change, YamlNode? Before, YamlNode? After)
 {
-    /// <summary>Decides what may be shown of its values.</summary>
+    /// <summary>Decides how much of the values may be shown.</summary>
     public required ShownField Field { get; init; }
 
     /// <summary>The value that was added or removed; null when it was changed.</summary>
     public YamlNode? Node => Change.Kind == ChangeKind.Changed ? null : Before ?? After;
 
-    /// <summary>One difference may add or remove a whole map or document. A list counts as one value.</summary>
+    /// <summary>
+    /// Lists the individual settings in this difference, which may add or remove a whole map or document. A list counts as one setting.
+    /// </summary>
     /// <returns>At least one setting, with its path in the document; null for a side that lacks it.</returns>
     public IEnumerable<(string Path, Sensitive? Before, Sensitive? After)> ListSettings()
     {

@@ -9,17 +9,17 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// A YAML node as Talos decodes it. In a field of text <c>1</c> and <c>"1"</c> are the same, in an untyped value they are not; a
-/// number is the same in any notation; a zero that is no pointer equals absence.
+/// Interprets a YAML node as Talos decodes it. <c>1</c> and <c>"1"</c> are equal in a string field, but not in an untyped value. Numbers
+/// are equal in any notation, and the zero value of a non-pointer field equals a missing field.
 /// </summary>
 internal static class DecodedValue
 {
-    /// <summary>The node, or null where Talos sees nothing.</summary>
+    /// <summary>Returns the node, or null if Talos treats it as absent.</summary>
     public static YamlNode? OrNull(MergeType type, YamlNode? node)
     {
         if (node.IsNil())
         {
-            // In an untyped map a null is a value of its own.
+            // In an untyped map, null is a distinct value.
             return type.Form is MergeForm.Any ? node : null;
         }
 
@@ -53,7 +53,7 @@ internal static class DecodedValue
         return items.Children.Count > 0 || type.Optional ? items : null;
     }
 
-    /// <summary>The decoder leaves out items that are null, where the type has none.</summary>
+    /// <summary>Removes null items, as Talos' decoder does if the item type cannot be nil.</summary>
     private static YamlSequenceNode WithoutNothing(MergeType type, YamlSequenceNode list) =>
         type.HoldsNil || !list.Children.Any(item => item.IsNil())
             ? list
@@ -80,7 +80,7 @@ internal static class DecodedValue
 
     public static bool Same(MergeType type, YamlNode left, YamlNode right) => Fingerprint(type, left) == Fingerprint(type, right);
 
-    /// <summary>A text that is equal exactly for equal values.</summary>
+    /// <summary>Returns a string that is the same for two nodes exactly if their decoded values are equal.</summary>
     public static string Fingerprint(MergeType type, YamlNode node)
     {
         var text = new StringBuilder();

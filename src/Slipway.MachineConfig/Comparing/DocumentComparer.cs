@@ -9,8 +9,8 @@ namespace Slipway.MachineConfig.Comparing;
 internal sealed class DocumentComparer(string document, List<ChangedNode> changes)
 {
     /// <summary>
-    /// Sections whose parts mean different things, such as credentials and mirrors of registries: when one is added or removed, each part
-    /// is a change of its own.
+    /// Sections with unrelated parts, such as registry credentials and mirrors. If such a section is added or removed, each part is
+    /// reported as a separate change.
     /// </summary>
     private static readonly string[] s_apart = ["machine.network", "machine.registries", "machine.registries.config"];
 
@@ -19,7 +19,9 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
         Values(TalosTypes.Talos.Document(before.Kind), before.Root, after.Root, new Place("", ShownField.Document(before.Kind)));
     }
 
-    /// <summary>Where a value stands, and what of it may be shown; a key or a name of an element can be a URL with a password.</summary>
+    /// <summary>
+    /// A value's path and its redaction rule. The path is masked too, because a key or an element's name can be a URL with a password.
+    /// </summary>
     private readonly record struct Place(string Path, ShownField Field)
     {
         public Place Below(string key, YamlMappingNode siblings) =>
@@ -101,7 +103,9 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
         }
     }
 
-    /// <summary>Elements without a name: what one side has more often than the other; or a new order.</summary>
+    /// <summary>
+    /// Compares lists whose elements have no key. Reports the added and removed elements, or the whole list if only the order changed.
+    /// </summary>
     private void Elements(MergeType element, YamlSequenceNode before, YamlSequenceNode after, Place place)
     {
         if (
@@ -134,7 +138,10 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
 
     private static string Index(int index) => index.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Indexes of what <paramref name="list"/> has beyond <paramref name="other"/>; of equal ones the last.</summary>
+    /// <summary>
+    /// Returns the indexes of the items in <paramref name="list"/> that have no match in <paramref name="other"/>. Of duplicates, the last
+    /// ones are unmatched.
+    /// </summary>
     private static List<int> Surplus(List<string> list, List<string> other)
     {
         var spare = other.CountBy(text => text).ToDictionary();
@@ -178,10 +185,10 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
         };
 }
 
-/// <summary>The key by which a diff knows the elements of a list again.</summary>
+/// <summary>The key by which a diff matches the elements of two lists.</summary>
 internal sealed class ListKey(string name)
 {
-    /// <summary>Keys that name elements in Talos' lists, the most telling first.</summary>
+    /// <summary>The keys that identify elements in Talos' lists, most specific first.</summary>
     private static readonly string[] s_names =
     [
         "interface",
@@ -207,7 +214,9 @@ internal sealed class ListKey(string name)
     public string? Find(YamlNode element) =>
         (element as YamlMappingNode)?.Find(name) is YamlScalarNode { Value.Length: > 0 } value ? NodeComparer.Canonical(value).Text : null;
 
-    /// <summary>The first key that every element of both lists has, with no value twice in one list; or null.</summary>
+    /// <summary>
+    /// Returns the first key that every element of both lists has, with unique values within each list; null if there is none.
+    /// </summary>
     public static ListKey? Common(MergeType type, YamlSequenceNode before, YamlSequenceNode after)
     {
         if (!before.Children.Concat(after.Children).All(item => item is YamlMappingNode))

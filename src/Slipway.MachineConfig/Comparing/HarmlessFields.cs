@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// Names of fields whose text is nobody's secret. A name that is missing here costs a reader a value; a wrong one gives a secret away.
+/// The names of fields whose text is never secret. A missing name only masks a harmless value, but a wrong name leaks a secret.
 /// </summary>
 internal static class HarmlessFields
 {
@@ -22,7 +22,7 @@ internal static class HarmlessFields
         """
     );
 
-    /// <summary>Maps of text with keys of the user's choice.</summary>
+    /// <summary>Maps of strings with user-chosen keys.</summary>
     private static readonly FrozenSet<string> s_maps = Split("sysctls sysfs params nodeLabels labels nodeTaints taints");
 
     /// <summary>Fields of Kubernetes' own configurations and of Cilium's values.</summary>
@@ -38,7 +38,7 @@ internal static class HarmlessFields
         """
     );
 
-    /// <summary>Parts of a key, in lower case, below which even numbers are masked.</summary>
+    /// <summary>Lower-case substrings that mark a key as secret. Even numbers are masked below such a key.</summary>
     private static readonly string[] s_secretParts =
     [
         "token",
@@ -53,7 +53,7 @@ internal static class HarmlessFields
         "binarydata",
     ];
 
-    /// <summary>Words that have one of those in them and mean something else.</summary>
+    /// <summary>Harmless words that contain one of the secret substrings.</summary>
     private static readonly string[] s_innocentParts = ["passthrough", "bypass", "passive"];
 
     /// <summary>Keys that sound like secrets and are not.</summary>
@@ -65,7 +65,7 @@ internal static class HarmlessFields
 
     public static bool IsHarmlessUntyped(string name) => s_untyped.Contains(name);
 
-    /// <summary>True for arguments of the kernel, of its modules, and of what it mounts.</summary>
+    /// <summary>True for fields with kernel arguments, module parameters or mount options.</summary>
     public static bool IsKernelArguments(string name) => name is "extraKernelArgs" or "parameters" or "options";
 
     public static bool SoundsSecret(string key)

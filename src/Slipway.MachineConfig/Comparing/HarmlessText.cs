@@ -6,13 +6,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Comparing;
 
-/// <summary>Texts that are harmless for what they are, wherever they stand.</summary>
+/// <summary>Recognizes text that is harmless because of its form, in any field.</summary>
 internal static partial class HarmlessText
 {
     /// <summary>Longer numbers could be keys.</summary>
     private const int LongestNumber = 15;
 
-    /// <summary>Written without quotes.</summary>
+    /// <summary>True for an unquoted boolean or short number.</summary>
     public static bool IsNumberOrBoolean(YamlScalarNode scalar) =>
         Scalars.TypeOf(scalar) switch
         {
@@ -25,13 +25,15 @@ internal static partial class HarmlessText
     /// <remarks>URLs count if they have only an IP address and a port, because a DNS name or a path may contain a key.</remarks>
     public static bool IsPlain(string text) => text.Length <= 64 && (PlainPattern().IsMatch(text) || AddressUrlsPattern().IsMatch(text));
 
-    /// <summary>One word as types other than text have them.</summary>
+    /// <summary>True for a short, simple value such as non-string types have.</summary>
     public static bool IsWord(string text) => text.Length <= 64 && WordPattern().IsMatch(text);
 
-    /// <summary>An argument without a value, which the kernel writes in small letters.</summary>
+    /// <summary>True for a kernel argument without a value, which is written in lower case.</summary>
     public static bool IsFlag(string text) => text.Length <= 64 && FlagPattern().IsMatch(text);
 
-    /// <summary>Certificates and public keys as PEM, also in base64 as Talos has them, and nothing beside them.</summary>
+    /// <summary>
+    /// True if the text consists only of PEM certificates and public keys, optionally base64-encoded as in Talos configs.
+    /// </summary>
     public static bool IsCertificate(string text) =>
         CertificatePattern().IsMatch(text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal) ? Base64Text.Decode(text) ?? "" : text);
 

@@ -3,7 +3,8 @@ using System.Collections.Frozen;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// Arguments of the kernel and of its modules: the name is shown, a value where the kernel defines what it is or it is a number.
+/// Redacts kernel and module arguments. The name is shown, but the value only for known harmless arguments and for plain values such as
+/// numbers.
 /// </summary>
 public static class KernelArgumentText
 {

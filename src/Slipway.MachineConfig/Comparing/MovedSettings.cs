@@ -5,12 +5,11 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// Newer versions of Talos have documents of their own for what were sections of v1alpha1. Finds the settings that only moved from
-/// one to the other.
+/// Finds settings that only moved between a v1alpha1 section and the separate document that replaces it in newer Talos versions.
 /// </summary>
 internal static class MovedSettings
 {
-    /// <summary>Shorter texts are the same by chance.</summary>
+    /// <summary>The minimum length of a distinctive value. Shorter values could match by chance.</summary>
     private const int Distinct = 8;
 
     public static IReadOnlyList<ChangedNode> Mark(IReadOnlyList<ChangedNode> changes)
@@ -31,16 +30,19 @@ internal static class MovedSettings
             && own.TrueForAll(others.Contains);
     }
 
-    /// <summary>A mistake in the network cuts the node off: all of its changes are shown.</summary>
+    /// <summary>
+    /// True if the change may be treated as a move. Changes under machine.network are always shown, because a mistake there disconnects the
+    /// node.
+    /// </summary>
     public static bool CanMove(ChangedNode changed) =>
         changed is { Node: not null, Change: var change }
         && (change.IsInLegacyDocument ? !change.Path.StartsWith("machine.network", StringComparison.Ordinal) : change.Path.Length == 0);
 
-    /// <summary>Settings removed from v1alpha1 reappear in documents, and the other way round.</summary>
+    /// <summary>Returns the other side of a move: settings removed from v1alpha1 are added to documents, and vice versa.</summary>
     public static (bool IsLegacy, ChangeKind Kind) Opposite(ConfigChange change) =>
         (!change.IsInLegacyDocument, change.Kind == ChangeKind.Added ? ChangeKind.Removed : ChangeKind.Added);
 
-    /// <summary>The values in a node, each with as much of its path as is needed to tell it from others.</summary>
+    /// <summary>Lists the values in a node, each with as much of its path as is needed to distinguish it.</summary>
     private static IEnumerable<string> Values(ChangedNode changed) => Values(changed.Node!, "", changed.Change.Path.Split('.')[^1]);
 
     private static IEnumerable<string> Values(YamlNode node, string parent, string key) =>
@@ -59,7 +61,7 @@ internal static class MovedSettings
 
     public static bool IsDistinct(string text) => text.Length >= Distinct && text.Any(char.IsAsciiLetter);
 
-    /// <summary>Certificates and keys are base64 in v1alpha1, and PEM in documents.</summary>
+    /// <summary>Normalizes a certificate or key to PEM. They are base64-encoded in v1alpha1, and plain PEM in documents.</summary>
     public static string Decode(string text) =>
         (text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal) ? Base64Text.Decode(text) ?? text : text).Trim();
 }

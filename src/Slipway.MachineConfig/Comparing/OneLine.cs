@@ -8,13 +8,14 @@ internal static class OneLine
 {
     private const int Longest = 120;
 
-    /// <summary>Shown of what both sides of a change have in common, so that the place can be recognised.</summary>
+    /// <summary>The number of unchanged characters shown around a difference, for context.</summary>
     private const int Context = 20;
 
     public static string Write(YamlNode node, ShownField field) => Cut(Text(node, field));
 
     /// <summary>
-    /// Both sides of a change; of long ones only what differs. Where only what is masked differs, the second says so.
+    /// Formats both sides of a change, shortening long values to the part that differs. If only masked parts differ, the second side is
+    /// marked as changed.
     /// </summary>
     public static (string Before, string After) Write(YamlNode before, YamlNode after, ShownField field)
     {
@@ -44,7 +45,7 @@ internal static class OneLine
         string Middle(string text) => $"{(start > 0 ? "…" : "")}{Cut(text[start..^end])}{(end > 0 ? "…" : "")}";
     }
 
-    /// <remarks>In a config the mask needs quotes, since a star begins an alias; for a reader they are noise.</remarks>
+    /// <remarks>The quotes around the mask are removed for readability. YAML needs them only because '*' begins an alias.</remarks>
     private static string Text(YamlNode node, ShownField field) =>
         ConfigWriter.WriteFlow(field.Mask(node)).Replace($"\"{Sensitive.Mask}\"", Sensitive.Mask, StringComparison.Ordinal);
 

@@ -19,7 +19,9 @@ internal static partial class SecretText
         return MaskAssignments(Url().Replace(text, match => MaskUrl(match.Groups)));
     }
 
-    /// <summary>Also finds an assignment inside the value of a harmless one: <c>rw,uid=5,pass=…</c></summary>
+    /// <summary>
+    /// Masks the values of assignments with secret-looking names, even inside a harmless assignment, as in <c>rw,uid=5,pass=…</c>.
+    /// </summary>
     private static string MaskAssignments(string text)
     {
         var masked = new StringBuilder();
@@ -50,7 +52,7 @@ internal static partial class SecretText
     public static string MaskAssignment(string text) =>
         Variable().Match(text) is { Success: true } match ? $"{match.Value}{Sensitive.Mask}" : Sensitive.Mask;
 
-    /// <summary>Leaves only scheme and host of a text that is one URL: the key of an RPC may look like any word.</summary>
+    /// <summary>Masks everything in a URL except its scheme and host, because an RPC's API key may look like any word.</summary>
     public static string MaskAfterHost(string url)
     {
         var parts = Url().Match(url);
@@ -84,7 +86,8 @@ internal static partial class SecretText
     }
 
     /// <summary>
-    /// Providers of RPCs, webhooks and the like have the customer's key in the path, so only plain words of it are shown.
+    /// Masks a URL's credentials and query values, and all but plain words in its path. RPC and webhook providers put the customer's key in
+    /// the path.
     /// </summary>
     private static string MaskUrl(GroupCollection url)
     {
@@ -104,8 +107,8 @@ internal static partial class SecretText
     private static partial Regex EncodedKey();
 
     /// <summary>
-    /// A URL without its scheme. Looks back for the scheme, so that long words take linear time. A password may hold an unescaped '/'. A
-    /// backslash at the end belongs to the quote after it. In a list of URLs, a host ends where the next URL starts.
+    /// Matches a URL after its scheme. The scheme is checked by lookbehind, so that long words take linear time. A password may contain an
+    /// unescaped '/'. A trailing backslash belongs to the quote after it. In a list of URLs, a host ends where the next URL starts.
     /// </summary>
     [GeneratedRegex(
         @"://(?<=[A-Za-z][0-9+.-]*://)((?<user>[^\s""'/?\#]*|[^\s""'/?\#:\[]*:(?![0-9]*[/?\#])[^\s""'@]{1,200})@)?"
@@ -124,7 +127,7 @@ internal static partial class SecretText
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_]{0,60}=", RegexOptions.CultureInvariant)]
     private static partial Regex Variable();
 
-    /// <summary>Starts only where a word starts: trying each letter of a long word takes quadratic time.</summary>
+    /// <summary>Matches NAME= only at the start of a word, because trying each letter of a long word takes quadratic time.</summary>
     [GeneratedRegex("(?<![A-Za-z0-9_.-])(?<name>[A-Za-z0-9_.-]+)=", RegexOptions.CultureInvariant)]
     private static partial Regex Assignment();
 }

@@ -7,15 +7,15 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// One place in a machine config or in chart values, and how much of it may be shown. Secret by default: numbers, booleans,
-/// enumerations, addresses and sizes are shown for their type, text only in a field that is known to be harmless. Files,
-/// environments and unknown fields are masked. Empty values are shown, so that a missing key can be noticed.
+/// The redaction rule for one field of a machine config or of Helm values. Values are secret by default. Numbers, booleans, enumerations,
+/// addresses and sizes are shown because of their type, and text only in fields known to be harmless. Files, environments and unknown
+/// fields are masked. Empty values are shown, so that a missing key can be noticed.
 /// </summary>
 /// <param name="Name">The key of the value. List items have the key of their list.</param>
 /// <param name="IsHidden">True if all nested values are masked, regardless of their type.</param>
 internal readonly record struct ShownField(MergeType Type, string Name, bool IsHidden)
 {
-    /// <summary>The agent's configuration is made by Slipway and holds no secret but, perhaps, the path of an RPC.</summary>
+    /// <summary>The XDP agent's configuration, which Slipway generates. Its only possible secret is the path of an RPC URL.</summary>
     private const string AgentFile = "/usr/local/etc/slipway/xdp.json";
 
     /// <summary>The root of a document.</summary>
@@ -26,7 +26,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
 
     public ShownField Element() => this with { Type = DecodedValue.Element(Type) };
 
-    /// <param name="siblings">The map that has the key.</param>
+    /// <param name="siblings">The map that contains the key.</param>
     public ShownField Child(string key, YamlMappingNode? siblings = null)
     {
         if (key == "content" && siblings?.Find("mountPath").Text() == AgentFile)
@@ -92,7 +92,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
         return shown == scalar.Value ? null : shown;
     }
 
-    /// <summary>Every value in a node that may not be shown as it is, with what is shown in its place.</summary>
+    /// <summary>Lists every value in a node that must be masked, together with its masked form.</summary>
     public IEnumerable<(YamlScalarNode Value, string Shown)> Masked(YamlNode node)
     {
         var field = this;
@@ -140,7 +140,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
             MergeForm.Text => HarmlessFields.IsHarmlessText(Name),
             MergeForm.Url or MergeForm.Always => true,
             _ when isUntyped => HarmlessFields.IsHarmlessUntyped(Name) || HarmlessText.IsNumberOrBoolean(scalar),
-            // Text in the place of a whole map or list.
+            // The scalar appears where a map or list is expected.
             MergeForm.Struct or MergeForm.Map or MergeForm.Pem or MergeForm.List or MergeForm.KeyedMerge or MergeForm.KeyedSwap =>
                 text.Length == 0 || Scalars.TypeOf(scalar) == YamlScalarKind.Null,
             _ => HarmlessText.IsWord(text),

@@ -5,12 +5,15 @@ using static Slipway.MachineConfig.Comparing.MovedSettings;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// A section of v1alpha1 seldom moves whole: Talos splits it among documents, and drops or adds a setting on the way. Finds what really
-/// changes in such a section or document. Values are paired one by one, so a plan shows both sides of a move or neither.
+/// Finds the real changes in a v1alpha1 section that moves to separate documents. Talos often splits such a section, and drops or adds
+/// settings in the process. Values are paired individually, so a plan shows either both sides of a move or neither.
 /// </summary>
 internal static class UnmovedSettings
 {
-    /// <summary>The same settings in other words, as <see cref="Identify"/> writes them. A kind stands for its document.</summary>
+    /// <summary>
+    /// Settings that the two formats express differently, in the notation of <see cref="Identify"/>. A document kind by itself means that
+    /// the document exists.
+    /// </summary>
     private static readonly (string Legacy, string Document)[] s_synonyms =
     [
         ("kubePrism.enabled=true", "KubePrismConfig"),
@@ -39,7 +42,7 @@ internal static class UnmovedSettings
         var values = new HashSet<string>(StringComparer.Ordinal);
         foreach (var changed in side)
         {
-            // The name of a document is a setting in v1alpha1.
+            // A document's kind and name correspond to settings in v1alpha1.
             if (!changed.Change.IsInLegacyDocument)
             {
                 values.Add(changed.Change.DocumentKind);
@@ -99,14 +102,16 @@ internal static class UnmovedSettings
         }
     }
 
-    /// <summary>A value with as much of its place as tells it from others, the same in both formats; null when it sets nothing.</summary>
+    /// <summary>
+    /// Returns a value with enough of its path to distinguish it, identical in both formats; null if the value sets nothing.
+    /// </summary>
     private static string? Identify(string text, string parent, string key) =>
         (parent, key, text) switch
         {
-            // The user's own keys: sysctls, labels and arguments.
+            // These are user-chosen keys, such as sysctls, labels and arguments.
             _ when key.AsSpan().ContainsAny("./-") => $"{key}={text}",
             (_, "key", "") => null,
-            // Talos has always written its encryption of Secrets so, only not into the machine config.
+            // Talos has always used these values to encrypt Secrets, but v1alpha1 configs do not contain them.
             ("keys", "name", "key1" or "key2") or ("resources", "resources", "secrets") => null,
             (_, "enabled" or "disabled", _) => $"{parent}.{key}={text}",
             ("diskSelector", "serial" or "wwid", _) => $"disk.{key} == \"{text}\"",
@@ -114,7 +119,7 @@ internal static class UnmovedSettings
             _ => IsDistinct(text) ? Decode(text) : $"{key}={text}",
         };
 
-    /// <summary>One change for each setting; a list is one setting.</summary>
+    /// <summary>Lists one change for each setting. A list counts as one setting.</summary>
     private static IEnumerable<ConfigChange> List(ConfigChange whole, YamlNode? node, string path, ShownField field) =>
         node switch
         {

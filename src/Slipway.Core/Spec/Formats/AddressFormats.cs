@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Formats;
 
-/// <summary>Addresses of networks and of machines.</summary>
+/// <summary>Text formats for the addresses of networks and machines.</summary>
 internal static class AddressFormats
 {
     private const string IpCharacters = "[0-9A-Fa-f:.]";
@@ -30,7 +30,9 @@ internal static class AddressFormats
             Hint = text => IpText.TryParse(text, out _) ? "write an IPv4 gateway under 'gateway'" : AddressHint(text),
         };
 
-    /// <summary>Dots and digits alone are never a host name here: <c>10.0.0.256</c> is a mistyped address.</summary>
+    /// <summary>
+    /// An IP address or DNS name. Text with only digits and dots is never a DNS name, so <c>10.0.0.256</c> is a mistyped address.
+    /// </summary>
     public static TextFormat Host { get; } =
         new("an IP address or DNS name", "an IP address or DNS name, without a port", "^[0-9A-Za-z:.-]{1,253}$", "10.0.0.11")
         {
@@ -49,7 +51,7 @@ internal static class AddressFormats
             Hint = text => Cidr.TryParse(text, out var cidr) && cidr.HasHostBits ? $"the network is {cidr.Network}" : NetworkHint(text),
         };
 
-    /// <summary>A network, or an address that stands for itself alone.</summary>
+    /// <summary>A CIDR, or a single address.</summary>
     public static TextFormat NetworkOrAddress { get; } =
         new(
             "a network or an address",
@@ -63,7 +65,7 @@ internal static class AddressFormats
             Hint = Network.Hint,
         };
 
-    /// <summary>A name has no '.' or ':', and a network always has one.</summary>
+    /// <summary>A namespace or a network. The two are unambiguous, because only a network contains '.' or ':'.</summary>
     public static TextFormat NamespaceOrNetwork { get; } =
         new(
             "a namespace or a network",
@@ -104,7 +106,7 @@ internal static class AddressFormats
             "4c4c4544-0042-3510-8053-b4c04f4d5331"
         )
         {
-            // Firmware without an identity of its own answers with all zeros or all ones: that names nobody.
+            // Firmware without a UUID reports all zeros or all ones, which identifies no machine.
             Accepts = text => text.Any(c => c is not ('0' or '-')) && !text.All(c => c is 'f' or 'F' or '-'),
         };
 
@@ -140,7 +142,7 @@ internal static class AddressFormats
         return Mac.IsValid(mac) ? $"write '{mac}'" : null;
     }
 
-    /// <summary>An address with host bits is a network only by itself.</summary>
+    /// <summary>Suggests a valid network. An address that does not look like the start of a network gets a single-address prefix.</summary>
     private static string? NetworkHint(string text)
     {
         if (!IpText.TryParse(text, out var address))
@@ -156,7 +158,9 @@ internal static class AddressFormats
         return MayLackPrefix(address) ? CidrHint(text) : $"add the prefix length, such as {Cidr.Host(address)}";
     }
 
-    /// <summary>Tells whether an address looks like the start of a network. Read as one machine, it would lock the others out.</summary>
+    /// <summary>
+    /// True if an address looks like the start of a network. Treating it as one machine would lock out the rest of that network.
+    /// </summary>
     private static bool MayLackPrefix(IPAddress address) =>
         address.GetAddressBytes() is [_, _, _, 0] or [_, _, _, _, _, _, _, _, 0, 0, 0, 0, 0, 0, 0, 0];
 

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Formats;
 
-/// <summary>CPUs, kernel arguments and what else a profile speaks of.</summary>
+/// <summary>Text formats for a profile's settings, such as CPUs and kernel arguments.</summary>
 internal static class LayoutFormats
 {
     public static TextFormat Cpus { get; } =
@@ -15,8 +15,8 @@ internal static class LayoutFormats
         };
 
     /// <summary>
-    /// One word of the kernel's command line. Quotes, '#' and ':' at the end are not taken: what the image factory would make
-    /// of them is nothing that can be foreseen. A leading '-' would delete an argument and is not taken either.
+    /// One word of the kernel command line. Quotes, '#' and a trailing ':' are rejected, because the image factory's handling of them is
+    /// unpredictable. A leading '-' is rejected, because it would delete an argument.
     /// </summary>
     public static TextFormat KernelArgument { get; } =
         new(
@@ -33,11 +33,16 @@ internal static class LayoutFormats
                 : null,
         };
 
-    /// <summary>With a leading '-' it is a schematic's order to delete an argument of Talos.</summary>
+    /// <summary>
+    /// The name of a kernel argument. A leading '-' is allowed, because a schematic uses it to delete one of Talos' arguments.
+    /// </summary>
     public static TextFormat KernelArgumentName { get; } =
         new("the name of a kernel argument", "a name without a value, such as net.ifnames", "^[A-Za-z0-9_.-]{1,64}$", "net.ifnames");
 
-    /// <summary>Any name of this form, as a newer kernel may have more than <see cref="Offloads"/> knows.</summary>
+    /// <summary>
+    /// The name of an offload. Any well-formed name is accepted, because a newer kernel may have offloads that <see cref="Offloads"/> does
+    /// not know.
+    /// </summary>
     public static TextFormat Feature { get; } =
         new("an offload", "a name of 'ethtool -k' such as rx-gro-hw", "^[a-z][a-z0-9_-]{1,63}$", "rx-gro-hw");
 
@@ -50,11 +55,11 @@ internal static class LayoutFormats
             "siderolabs/nvme-cli"
         );
 
-    /// <summary>The name that a node tells: without the vendor.</summary>
+    /// <summary>An extension's name as a node reports it, without the vendor.</summary>
     public static TextFormat ExtensionName { get; } =
         new("the name of an extension", "the name shown by the node, such as nvme-cli", "^[a-z0-9][a-z0-9._-]*$", "nvme-cli");
 
-    /// <summary>Host of an image factory, with a port or not.</summary>
+    /// <summary>The host of an image factory, with an optional port.</summary>
     public static TextFormat Factory { get; } =
         new(
             "an image factory",
@@ -66,7 +71,7 @@ internal static class LayoutFormats
             Hint = text => text.Contains("://", StringComparison.Ordinal) ? "without a scheme" : null,
         };
 
-    /// <summary>Between braces a comma would end the value, so it needs quotes.</summary>
+    /// <summary>Suggests a valid CPU list. A list with a comma is quoted, because a comma ends the value in a YAML flow mapping.</summary>
     private static string? CpusHint(string text)
     {
         var withoutSpaces = text.Replace(" ", "", StringComparison.Ordinal);

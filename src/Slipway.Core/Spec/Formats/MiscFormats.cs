@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Formats;
 
-/// <summary>Versions, places of files and images, marks of machines.</summary>
+/// <summary>Text formats for versions, paths, images, ports and hardware identifiers.</summary>
 internal static class MiscFormats
 {
     private const string WholeDisk = "this is a partition; name the whole disk";
@@ -86,7 +86,7 @@ internal static class MiscFormats
             Hint = StartHint,
         };
 
-    /// <summary>"generate" or a path: talosctl's and others' configs can be brought along.</summary>
+    /// <summary>Either "generate" or the path of an existing machine config, such as one from talosctl.</summary>
     public static TextFormat BaseConfig { get; } =
         new("'generate' or a path", "generate, or the path of a machine config", Path.Pattern, "generate")
         {
@@ -171,7 +171,9 @@ internal static class MiscFormats
             },
         };
 
-    /// <summary>The kernel's names of disks have no dash. Those of udev's links begin with the bus and a dash.</summary>
+    /// <summary>
+    /// Guesses the full path of a disk. Kernel device names have no dash, while udev symlinks begin with the bus and a dash.
+    /// </summary>
     private static string GuessDevice(string text) =>
         text.Split('/', '-')[0] switch
         {
@@ -182,7 +184,7 @@ internal static class MiscFormats
             _ => $"/dev/{text}",
         };
 
-    /// <summary>The links that outlast a reboot and a new filesystem.</summary>
+    /// <summary>A disk symlink that stays the same after a reboot or a reformat.</summary>
     public static TextFormat DiskLink { get; } =
         new(
             "a stable name of a disk",
@@ -195,7 +197,7 @@ internal static class MiscFormats
             Hint = text => IsPartitionLink(text) ? WholeDisk : "'talosctl get disks -o yaml' lists the symlinks of each disk",
         };
 
-    /// <summary>Serial numbers and WWIDs as the machine says them: any printable text, no space at the ends.</summary>
+    /// <summary>A serial number or WWID as the machine reports it: any printable text without leading or trailing spaces.</summary>
     public static TextFormat Mark { get; } =
         new(
             "a serial number or WWID",
@@ -204,7 +206,9 @@ internal static class MiscFormats
             "S4EVNX0R123456"
         );
 
-    /// <summary>Talos labels the partition u-NAME, and a label has 36 characters. Kubernetes takes no upper case.</summary>
+    /// <summary>
+    /// A volume name. Talos labels the partition u-NAME, and a label is limited to 36 characters. Kubernetes does not accept upper case.
+    /// </summary>
     public static TextFormat Volume { get; } =
         new(
             "a volume name",
@@ -284,7 +288,10 @@ internal static class MiscFormats
         return valid && Uri.TryCreate(text, UriKind.Absolute, out endpoint!);
     }
 
-    /// <summary>Taken literally, these would name a new file, and a new secrets file makes a new cluster.</summary>
+    /// <summary>
+    /// Returns a hint if the path begins with something that Slipway does not expand or strip. Such a path would name a new file, and a new
+    /// secrets file creates a new cluster.
+    /// </summary>
     private static string? StartHint(string path) =>
         path switch
         {
@@ -308,7 +315,9 @@ internal static class MiscFormats
 
 internal static class SolanaFormats
 {
-    /// <summary>By http anybody on the way could say who has stake, save on the node itself.</summary>
+    /// <summary>
+    /// The URL of a Solana RPC. Plain HTTP is allowed only on loopback, because anyone on the network path could forge the stakes.
+    /// </summary>
     public static TextFormat Rpc { get; } =
         new(
             "the URL of a Solana RPC",

@@ -7,10 +7,10 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Formats;
 
-/// <summary>Reads values as other tools and people write them. Only for hints: a guess never becomes a setting.</summary>
+/// <summary>Parses values in the notations of other tools and people. The results are used only for hints, never as settings.</summary>
 internal static partial class Misspellings
 {
-    /// <summary>1,000,000, 1_000_000, 1.000.000, 1e6, 2.5M, 50k, 5000/s, 5000 pps.</summary>
+    /// <summary>Parses numbers such as 1,000,000, 1_000_000, 1.000.000, 1e6, 2.5M, 50k, 5000/s and 5000 pps.</summary>
     public static long? FindNumber(string text)
     {
         if (Number().Match(text) is not { Success: true, Groups: var parts })
@@ -29,7 +29,7 @@ internal static partial class Misspellings
         return decimal.IsInteger(number) && number <= long.MaxValue ? (long)number : null;
     }
 
-    /// <summary>8000:8020, 8000..8020, 8000 - 8020, udp/9898, 9898 UDP. The ends may be in the wrong order.</summary>
+    /// <summary>Parses ports such as 8000:8020, 8000..8020, 8000 - 8020, udp/9898 and 9898 UDP. The range may be reversed.</summary>
     public static PortRange? FindPorts(string text)
     {
         var match = Ports().Match(text);
@@ -84,7 +84,7 @@ internal static partial class Misspellings
                 : null;
     }
 
-    /// <summary>With dashes, in Cisco's groups of four, or without separators.</summary>
+    /// <summary>Normalizes a MAC address written with dashes, in Cisco's groups of four, or without separators.</summary>
     public static string FindMac(string text) =>
         string.Join(':', text.ToLowerInvariant().Where(c => c is not ('-' or '.' or ':' or ' ')).Chunk(2).Select(pair => new string(pair)));
 

@@ -7,12 +7,12 @@ using static Slipway.Core.Spec.Shapes.KeyTypes;
 namespace Slipway.Core.Spec.Keys;
 
 /// <summary>
-/// The one definition of cluster.yaml: its keys, what may stand under them, what they mean and what they set. The reader refuses what is
-/// not here, the JSON Schema prints it, and a drafted file takes its comments from it.
+/// The single definition of cluster.yaml: its keys, their allowed values and descriptions, and the properties that they set. The reader,
+/// the JSON Schema and the comments in a drafted file all derive from it.
 /// </summary>
 internal static class ClusterKeys
 {
-    /// <summary>More nodes than the largest cluster that Kubernetes is built for (5,000) are a mistake.</summary>
+    /// <summary>Kubernetes supports at most 5,000 nodes, so a longer list is a mistake.</summary>
     private const int MaxNodes = 5000;
 
     public static Mapping<ClusterSpec> Root { get; } =
@@ -147,7 +147,7 @@ internal static class ClusterKeys
             )
             .Key("daemon", DaemonKeys.All, "Settings of the daemon, 'slipway serve'.", (spec, daemon) => spec with { Daemon = daemon });
 
-    /// <param name="root">Without errors.</param>
+    /// <param name="root">The root value, which must have no errors.</param>
     public static ClusterSpec Read(SpecValue root)
     {
         var spec = Root.Read(root);
@@ -160,7 +160,7 @@ internal static class ClusterKeys
                 .Concat(ValidatorPlaces.List(root))
                 .DistinctBy(value => value.Path)
                 .ToDictionary(value => value.Path, value => ((int)value.Node.Start.Line, (int)value.Node.Start.Column)),
-            // No router knows the addresses of pods that live in a tunnel, so their packets need the node's address to leave it.
+            // With a tunnel, routers do not know the pod addresses, so egress traffic must be masqueraded.
             Cilium =
                 spec.Network.Tunnel != TunnelProtocol.None && root.Find("cilium", "masquerade") is null
                     ? spec.Cilium with

@@ -21,7 +21,7 @@ internal static class InterfaceKeys
             .Key("gateway", Text(AddressFormats.Gateway), Gateway, (link, gateway) => link with { Gateway = gateway })
             .Key("gateway6", Text(AddressFormats.Ipv6), Gateway6, (link, gateway) => link with { Gateway6 = gateway });
 
-    /// <summary>Without default gateways: they belong to the main interface.</summary>
+    /// <summary>The keys of the private interface. They omit the default gateways, which belong to the main interface.</summary>
     public static Mapping<InterfaceSpec> Private { get; } = Link(Vlan());
 
     private static Mapping<InterfaceSpec> Link(Mapping<VlanSpec> vlanKeys) =>

@@ -6,10 +6,10 @@ using static Slipway.Core.Spec.Shapes.KeyTypes;
 
 namespace Slipway.Core.Spec.Keys;
 
-/// <summary>The keys below xdp.limits. They are those of the agent's own configuration.</summary>
+/// <summary>The keys under xdp.limits, which match those in the XDP agent's configuration.</summary>
 internal static class LimitKeys
 {
-    /// <summary>What a bucket of the filter holds. It is refilled 250 times a second.</summary>
+    /// <summary>The maximum capacity of one of the filter's token buckets, which are refilled 250 times per second.</summary>
     private const int HighestBurst = 1_000_000;
 
     private const int HighestRate = 250 * HighestBurst;

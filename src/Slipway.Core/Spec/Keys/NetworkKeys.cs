@@ -8,7 +8,7 @@ namespace Slipway.Core.Spec.Keys;
 
 internal static class NetworkKeys
 {
-    // 1280 is the least that IPv6 allows (RFC 8200, section 5); 9216 is the most that common switches carry.
+    // 1280 is the minimum that IPv6 allows (RFC 8200, section 5); 9216 is the maximum that common switches support.
     public static KeyType<int> Mtu { get; } = Integer(NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
 
     public static Mapping<NetworkSpec> All { get; } =

@@ -7,7 +7,7 @@ namespace Slipway.Core.Spec.Keys;
 
 internal static class OpeningKeys
 {
-    /// <summary>Cilium takes 40 ports in one rule.</summary>
+    /// <summary>Cilium accepts at most 40 ports in one rule.</summary>
     private const int MaxPorts = 40;
 
     private static readonly string[] s_groups = [Opening.Operators, Opening.Nodes, Opening.Cluster, Opening.Everybody];

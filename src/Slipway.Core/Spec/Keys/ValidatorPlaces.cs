@@ -3,7 +3,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec.Keys;
 
-/// <summary>Lists where the keys of validators and of their nodes stand, by paths such as <c>validators.main.nodes.worker1</c>.</summary>
+/// <summary>
+/// Lists the locations in cluster.yaml of the keys of validators and their nodes, by paths such as <c>validators.main.nodes.worker1</c>.
+/// </summary>
 internal static class ValidatorPlaces
 {
     public static IEnumerable<(string Path, YamlNode Node)> List(SpecValue root)

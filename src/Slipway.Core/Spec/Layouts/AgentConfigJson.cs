@@ -7,7 +7,9 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Layouts;
 
-/// <summary>The XDP agent's configuration, as far as cluster.yaml decides it; everything else keeps the agent's defaults.</summary>
+/// <summary>
+/// Renders the XDP agent's configuration from cluster.yaml. Settings that the spec does not define keep the agent's defaults.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AgentConfigJson
 {
@@ -18,17 +20,22 @@ public static class AgentConfigJson
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>True where the filter shall run: it guards validators.</summary>
+    /// <summary>True if the filter should run on the node. It runs only on validator nodes.</summary>
     public static bool IsWanted(ClusterSpec spec, NodeSpec node) => spec.Xdp.Mode != FilterMode.Off && ValidatorNodes.Contains(node);
 
-    /// <summary>True where the spec gives the agent a file. Mode off has one where the image is known to bring an agent.</summary>
+    /// <summary>
+    /// True if the node gets a configuration file. In mode off, it gets the file only if its image is known to contain the agent.
+    /// </summary>
     internal static bool IsRendered(ClusterSpec spec, NodeSpec node) =>
         spec.Xdp.Mode == FilterMode.Off ? NodeImage.Select(spec, node).Extensions.Contains(FilterExtension.Name) : IsWanted(spec, node);
 
-    /// <summary>Named feeds, and the senders of policies.open: on the validator's own ports they must not count as strangers.</summary>
+    /// <summary>
+    /// Returns the networks in xdp.known and the sources in policies.open. The filter must not treat them as unknown senders on the
+    /// validator's ports.
+    /// </summary>
     public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) => [.. spec.Xdp.Known.Union(Opening.NamedNetworks(spec.Policies))];
 
-    /// <summary>JSON text that ends with a line break.</summary>
+    /// <summary>Renders the configuration as JSON that ends with a line break.</summary>
     public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ClientPorts.ListFiltered(spec, node));
 
     /// <param name="udp">The validator's UDP ports.</param>
@@ -57,7 +64,7 @@ public static class AgentConfigJson
         if (spec.Xdp.Limits is { } limits)
         {
             var section = Limits(limits);
-            // Else whoever forges a large stakeholder would get 128 times the limit that was set.
+            // With stake weights, a sender that spoofs a large validator's address would get 128 times the configured rate limit.
             if ((limits.Roles?.Values ?? []).Append(limits).Any(level => level.Staked?.Source is not null))
             {
                 section["weights"] = false;
@@ -80,7 +87,8 @@ public static class AgentConfigJson
 
         if (spec.Xdp is { Quarantine: true, Mode: FilterMode.Guard or FilterMode.Enforce } && NodeQuarantine.ChooseCpus(node) is { } lane)
         {
-            // Agents before 0.3.1 would deliver a whole flood. They refuse the rate's key, and keep their last configuration.
+            // Agents before 0.3.1 would deliver a whole flood through the quarantine. They reject packetsPerSecond, and keep their previous
+            // configuration.
             config["quarantine"] = new JsonObject { ["cpus"] = lane.ToString(), ["packetsPerSecond"] = NodeQuarantine.PacketsPerSecond };
         }
 
@@ -98,8 +106,8 @@ public static class AgentConfigJson
     }
 
     /// <summary>
-    /// The file that nodes get for mode off. Agents up to 0.3.1 hold their slots in that mode too, and those of every NIC unless the file
-    /// names an interface. So it names one that is no NIC.
+    /// Renders the configuration for mode off. It lists the loopback interface, because agents up to 0.3.1 occupy XDP slots even in that
+    /// mode, and use every NIC if the file lists no interface.
     /// </summary>
     internal static string RenderOff(NodeSpec node) =>
         new JsonObject

@@ -3,8 +3,8 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// Selects the kernel arguments that a machine gets before it can receive its installer archive. An argument that is not listed here may be
-/// needed to boot or to reach the network, so the first installer has it.
+/// Selects the kernel arguments that a machine needs before it can receive its installer archive. Any argument that is not listed here may
+/// be needed to boot or to reach the network, so the first installer includes it.
 /// </summary>
 internal static class FirstBootArguments
 {
@@ -94,7 +94,7 @@ internal static class FirstBootArguments
         "talos.auditd.disabled",
     ];
 
-    /// <summary>Modules and groups whose parameters can all wait.</summary>
+    /// <summary>Prefixes of the modules and groups whose parameters can all be deferred.</summary>
     private static readonly string[] s_deferrablePrefixes =
     [
         "processor.",
@@ -120,14 +120,18 @@ internal static class FirstBootArguments
 
     private static readonly string[] s_iommuNames = ["iommu", "intel_iommu", "amd_iommu"];
 
-    /// <summary>Other values switch the IOMMU off or work around its defects, which some NICs and disks depend on.</summary>
+    /// <summary>
+    /// IOMMU values that can be deferred. Other values disable the IOMMU or work around its defects, which some NICs and disks depend on.
+    /// </summary>
     private static readonly string[] s_iommuTuning = ["on", "pt", "nopt", "strict", "fullflush"];
 
     /// <summary>Lists the kernelArgs of the node and its profile that an image factory may see.</summary>
     public static IReadOnlyList<string> ListPublic(NodeSpec node) =>
         [.. ListAll(node).Where(argument => IsPublic(argument, node) || IsPublic(Normalize(argument), node) || DisablesSmt(argument))];
 
-    /// <summary>Like <see cref="ListPublic"/>, but recognizes a name only as it is spelled, as an earlier release did.</summary>
+    /// <summary>
+    /// Like <see cref="ListPublic"/>, but without normalizing dashes in names. This reproduces the choice of an earlier release.
+    /// </summary>
     public static IReadOnlyList<string> ListPublicAsSpelled(NodeSpec node) =>
         [.. ListAll(node).Where(argument => IsPublic(argument, node))];
 
@@ -154,8 +158,8 @@ internal static class FirstBootArguments
         argument is "nosmt" or "nosmt=force" or "l1tf=full" or "l1tf=full,force" || argument.EndsWith(",nosmt", StringComparison.Ordinal);
 
     /// <summary>
-    /// With a static policy, the kubelet records the CPUs at its first start, and exits if it later finds others (Kubernetes:
-    /// cpumanager/policy_static.go). A CPU layout sets that policy, and so may any config patch or base config.
+    /// True if the kubelet may use the static CPU manager policy, which a CPU layout, config patch or base config can set. The kubelet then
+    /// records the CPUs at its first start, and exits if they later differ (Kubernetes: cpumanager/policy_static.go).
     /// </summary>
     private static bool MayPinCpus(ClusterSpec spec, NodeSpec node) =>
         node.Layout?.Cpus is not null || spec.AllPatches.Any() || (spec.Configs.ControlPlane ?? spec.Configs.Worker) is not null;
@@ -169,7 +173,10 @@ internal static class FirstBootArguments
         return name.Replace('-', '_') + argument[name.Length..];
     }
 
-    /// <summary>Possible secrets stay in the locally built archive. So do a node's addresses, if its machine config sets them.</summary>
+    /// <summary>
+    /// True if the argument may be sent to an image factory. Possible secrets stay in the locally built archive, and so do a node's
+    /// addresses if its machine config sets them.
+    /// </summary>
     private static bool IsPublic(string argument, NodeSpec node) =>
         argument.Split('=')[0] switch
         {

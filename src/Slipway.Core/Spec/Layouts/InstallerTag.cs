@@ -6,10 +6,10 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// The name that Slipway gives an installer that it builds, as tag or in the name of its file: <c>v1.13.9-xdp0.2.0-1a2b3c4d</c>.
-/// It tells without a registry that the installer has the filter, and whether the spec has changed since it was built.
+/// The tag or file name of an installer that Slipway builds, such as <c>v1.13.9-xdp0.2.0-1a2b3c4d</c>. The name shows, without querying a
+/// registry, that the installer contains the filter and whether the spec has changed since the build.
 /// </summary>
-/// <param name="Filter">Version of the filter's extension; null when the command could not look into it.</param>
+/// <param name="Filter">The version of the filter's extension; null if the build command could not read it.</param>
 /// <param name="Settings">Checksum of the kernel arguments, extensions, Secure Boot and platform that the spec asked for.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? Filter, string Settings)
@@ -23,13 +23,13 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
     public static InstallerTag For(NodeImage image, ReleaseVersion? filter)
     {
         var settings = $"{string.Join(' ', image.KernelArguments)}\n{string.Join(' ', image.ListedExtensions)}\n{image.SecureBoot}";
-        // Metal adds nothing, so that the names of existing installers stay valid.
+        // The metal platform is left out of the checksum, so that the names of existing installers stay valid.
         settings += image.Platform == TalosPlatforms.Metal ? "" : $"\n{image.Platform}";
         var checksum = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(settings)))[..8];
         return new InstallerTag(image.Talos, filter is { PreRelease: "" } ? filter : null, checksum);
     }
 
-    /// <summary>The tag in an image reference or in the path of an archive; null for an installer that is named otherwise.</summary>
+    /// <summary>Parses the tag from an image reference or an archive's path. Returns null if the name has another form.</summary>
     public static InstallerTag? Find(string installer)
     {
         var match = Pattern().Match(installer);
@@ -41,7 +41,7 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
         return new(talos, ReleaseVersion.TryParse(match.Groups["filter"].Value, out var filter) ? filter : null, match.Groups["sum"].Value);
     }
 
-    /// <summary>Describes each installer that was built for other settings than its nodes have now.</summary>
+    /// <summary>Describes each installer that was built for settings that differ from its nodes' current settings.</summary>
     internal static IEnumerable<string> FindOutdated(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
         from node in nodes
         let image = NodeImage.Select(spec, node)

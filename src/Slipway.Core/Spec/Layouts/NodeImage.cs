@@ -6,7 +6,7 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Core.Installers;
 
-/// <summary>The installer image that a node shall have been installed by.</summary>
+/// <summary>The installer image that a node should be installed from.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record NodeImage
 {
@@ -14,18 +14,18 @@ public sealed partial record NodeImage
     public required string Reference { get; init; }
 
     /// <summary>
-    /// Path of the archive that is sent to the node and that it is upgraded to once it was installed by <see cref="Reference"/>;
-    /// null for an image that the node gets from a registry.
+    /// The path of the archive that the node receives and upgrades to after it is installed from <see cref="Reference"/>; null if the node
+    /// pulls its image from a registry.
     /// </summary>
     public string? Archive { get; init; }
 
     /// <summary>Display name.</summary>
     public string Name => Archive is null ? Reference : Path.GetFileName(Archive);
 
-    /// <summary>How to make it anew, so that a node takes it for another one.</summary>
+    /// <summary>Advice on how to rebuild the image so that a node recognizes it as new.</summary>
     public string Anew => Archive is null && !IsBuiltHere ? "rebuild it under another repository name" : "rebuild it";
 
-    /// <summary>True for the installer that Siderolabs makes for each Talos up to 1.13, with nothing added.</summary>
+    /// <summary>True for the unmodified installer that Siderolabs publishes for each Talos release up to 1.13.</summary>
     public bool IsStock { get; init; }
 
     /// <summary>True when <see cref="Reference"/> is in a repository of the operator's, not Siderolabs' or an image factory's.</summary>
@@ -35,8 +35,9 @@ public sealed partial record NodeImage
     public bool IsBuiltHere => InstallerTag.Find(Name) is not null;
 
     /// <summary>
-    /// True if the node needs the XDP filter and the spec names no installer for it. 'up' builds the <see cref="Archive"/> when a node
-    /// has to receive it. No two builds have the same digest, so its <see cref="Name"/>, which covers its inputs, identifies it.
+    /// True if the node needs the XDP filter and the spec names no installer for it. 'up' then builds the <see cref="Archive"/> when a node
+    /// has to receive it. Digests differ between builds, so the image is identified by its <see cref="Name"/>, which is derived from its
+    /// inputs.
     /// </summary>
     internal bool IsBuiltByUp { get; init; }
 
@@ -49,16 +50,22 @@ public sealed partial record NodeImage
 
     internal string Platform { get; init; } = TalosPlatforms.Metal;
 
-    /// <summary>True when <see cref="Reference"/> is signed for Secure Boot. Of the operator's own, only the spec can say so.</summary>
+    /// <summary>True if <see cref="Reference"/> is signed for Secure Boot. For a custom image, this relies on the spec.</summary>
     internal bool HasSignedReference => IsOwn ? SecureBoot : NamesSecureBoot(Reference);
 
-    /// <summary>The schematic that the image factory has to know for <see cref="Reference"/>, also before an archive.</summary>
+    /// <summary>
+    /// The schematic that must be registered with the image factory for <see cref="Reference"/>, even if an archive replaces it later.
+    /// </summary>
     public Schematic? ReferenceSchematic { get; init; }
 
-    /// <summary>The first installer of a node with an archive, as releases up to format 7 chose it: without kernel arguments.</summary>
+    /// <summary>
+    /// The first installer of a node with an archive, as chosen by releases up to state format 7: without kernel arguments.
+    /// </summary>
     internal string? ReferenceWithoutArguments { get; init; }
 
-    /// <summary>The first installer as the next release chose it: with <see cref="FirstBootArguments.ListPublicAsSpelled"/>.</summary>
+    /// <summary>
+    /// The first installer as chosen by a later release, which used <see cref="FirstBootArguments.ListPublicAsSpelled"/>.
+    /// </summary>
     internal string? ReferenceWithArgumentsAsSpelled { get; init; }
 
     /// <summary>The first installer with all kernel arguments that are not secret. It represents them in the spec's checksum.</summary>
@@ -71,22 +78,22 @@ public sealed partial record NodeImage
     /// <summary>Extensions of the cluster, the profile and the node, as <c>vendor/name</c>; sorted.</summary>
     public IReadOnlyList<string> ListedExtensions { get; init; } = [];
 
-    /// <summary>Null for an image of the operator's own and for the stock installer of Talos up to 1.13.</summary>
+    /// <summary>The image's schematic; null for a custom image and for the stock installer of Talos up to 1.13.</summary>
     public Schematic? Schematic { get; init; }
 
     /// <summary>
-    /// Id that an installed node tells; known too of an own image that comes from an image factory. Null when the image is
-    /// from elsewhere.
+    /// The schematic id that an installed node reports. It is also known for a custom image from an image factory. Null for any other
+    /// image.
     /// </summary>
     public string? SchematicId { get; init; }
 
     /// <summary>Extensions that the spec lists for it, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
-    /// <summary>Version that its extension with the filter must have; null for any, and where it carries none.</summary>
+    /// <summary>The required version of the filter's extension; null if any version is accepted or the image has no filter.</summary>
     public ReleaseVersion? FilterVersion { get; init; }
 
-    /// <summary>Arguments that the node shall boot with, wherever they come from.</summary>
+    /// <summary>The kernel arguments that the node should boot with, from all sources.</summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
     public static NodeImage Select(ClusterSpec spec, NodeSpec node)
@@ -132,7 +139,9 @@ public sealed partial record NodeImage
     /// <summary>True if this Talos version can receive an installer archive through its API.</summary>
     internal static bool AcceptsArchive(ReleaseVersion talos) => talos.IsAtLeast(1, 13);
 
-    /// <summary>Extensions that an upgrade may take from the node. Only a validator has a use for the filter.</summary>
+    /// <summary>
+    /// Lists the extensions that an upgrade may remove from the node. This includes the filter, unless the node is for a validator.
+    /// </summary>
     internal static IEnumerable<string> Droppable(ClusterSpec spec, NodeSpec node) =>
         ValidatorNodes.Contains(node) ? spec.DropExtensions : spec.DropExtensions.Append(FilterExtension.Name);
 
@@ -140,7 +149,8 @@ public sealed partial record NodeImage
         extension.StartsWith("siderolabs/", StringComparison.Ordinal) && !FilterExtension.Is(extension);
 
     /// <summary>
-    /// The node overrides its profile, which overrides the cluster; an archive beside an image is upgraded to.
+    /// Returns the installer image and archive that the spec names. The node overrides its profile, which overrides the cluster. If both
+    /// are set, the node is installed from the image and then upgraded to the archive.
     /// </summary>
     private static (string? Image, string? Archive) OwnOf(ClusterSpec spec, NodeSpec node)
     {
@@ -196,7 +206,9 @@ public sealed partial record NodeImage
         };
     }
 
-    /// <summary>A custom installer that a validator's node uses contains the filter, also when another node uses it.</summary>
+    /// <summary>
+    /// True if a validator node uses this custom installer. The installer then contains the filter on every node that uses it.
+    /// </summary>
     private static bool BringsFilter(ClusterSpec spec, string image, string? archive)
     {
         if (spec.Xdp.Mode == FilterMode.Off)

@@ -4,28 +4,28 @@ using System.Globalization;
 namespace Slipway.Core.Layouts;
 
 /// <summary>
-/// All that follows from a node's profile, from the one declaration in cluster.yaml and from nothing else: so the kernel, the
-/// kubelet, the NIC and the XDP agent cannot be told different things.
+/// The settings derived from a node's profile. They all come from one declaration in cluster.yaml, so the kernel, the kubelet, the NIC and
+/// the XDP agent cannot get conflicting values.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeLayout
 {
-    /// <summary>For a node without a profile, or whose profile says nothing of these things.</summary>
+    /// <summary>The empty layout, for a node without a profile or whose profile has none of these settings.</summary>
     public static NodeLayout None { get; } = new();
 
-    /// <summary>Words of the kernel's command line, in the order in which they are to stand.</summary>
+    /// <summary>The kernel arguments, in command-line order.</summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
-    /// <summary>Paths under /sys with dots (Talos' form; slashes where a name has dots) and what is written there.</summary>
+    /// <summary>Values to write under /sys, by path. Paths use Talos' dotted form, or slashes if a name contains dots.</summary>
     public IReadOnlyDictionary<string, string> Sysfs { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>CPUs that kubelet keeps from pods that get CPUs of their own; null when the profile divides none.</summary>
+    /// <summary>The kubelet's reserved CPUs, which it never assigns to pods exclusively; null if the profile has no CPU layout.</summary>
     public CpuSet? ReservedCpus { get; init; }
 
-    /// <summary>Where the XDP agent and its packet threads run; null when the profile divides no CPUs.</summary>
+    /// <summary>The CPUs for the XDP agent and its packet threads; null if the profile has no CPU layout.</summary>
     public CpuSet? AgentCpus { get; init; }
 
-    /// <summary>kubelet's topologyManagerPolicy; null when the profile divides no CPUs.</summary>
+    /// <summary>The kubelet's topologyManagerPolicy; null if the profile has no CPU layout.</summary>
     public string? TopologyPolicy { get; init; }
 
     public static NodeLayout Create(NodeSpec node)
@@ -63,7 +63,7 @@ public sealed record NodeLayout
             yield return $"isolcpus=managed_irq,{(cpus.Isolation == CpuIsolation.Full ? "domain," : "")}{cpus.Workload}";
         }
 
-        // The network CPUs belong in it: an interrupt cannot be moved later to a CPU that its default mask has not.
+        // The mask includes the network CPUs, because an interrupt cannot be moved later to a CPU outside its default mask.
         yield return $"irqaffinity={cpus.Housekeeping.Union(cpus.Network)}";
         if (cpus.Tickless)
         {
@@ -89,9 +89,9 @@ public sealed record NodeLayout
     }
 
     /// <summary>
-    /// One size only, the larger: what puts a command line together for Talos gathers arguments of one name in one place
-    /// (siderolabs/go-procfs, Cmdline.Append), and of two pairs <c>hugepagesz= hugepages=</c> the kernel would then read both
-    /// counts for the second size. The smaller size is set through /sys (<see cref="SysfsSettings"/>).
+    /// Returns the arguments for only the larger page size in use. Talos groups arguments with the same name (siderolabs/go-procfs,
+    /// Cmdline.Append), so with two <c>hugepagesz= hugepages=</c> pairs the kernel would apply both counts to the second size. The smaller
+    /// size is set through /sys (<see cref="SysfsSettings"/>).
     /// </summary>
     private static IEnumerable<string> HugePageArguments(HugePagesSpec pages) =>
         pages switch

@@ -1,22 +1,24 @@
 namespace Slipway.Core.Layouts;
 
-/// <summary>The quarantine is a slow lane on other CPUs for the packets that strangers send beyond their limits.</summary>
+/// <summary>
+/// Configures the quarantine: a slow path on separate CPUs for packets from unknown senders that exceed their rate limits.
+/// </summary>
 internal static class NodeQuarantine
 {
-    /// <summary>The lane ends in the sockets that staked senders use too, so it delivers no more than this.</summary>
+    /// <summary>The quarantine's rate limit. Quarantined packets reach the same sockets as the packets of staked senders.</summary>
     public const int PacketsPerSecond = 5000;
 
     /// <summary>SLW_QUARANTINE_CPUS of bpf/solana_xdp.h.</summary>
     private const int MaxCpus = 8;
 
-    /// <summary>An older agent cannot limit the quarantine, and refuses a configuration that does.</summary>
+    /// <summary>The oldest extension that can rate limit the quarantine. Older agents reject a configuration with that limit.</summary>
     public static ReleaseVersion OldestExtension { get; } = new(0, 3, 1);
 
-    /// <summary>Chooses the lane's CPUs; null when the node can have no lane.</summary>
+    /// <summary>Chooses the quarantine's CPUs; null if the node cannot use the quarantine.</summary>
     public static CpuSet? ChooseCpus(NodeSpec node) =>
         FindObstacle(node) is null ? new CpuSet(SpareCpus(node).Cpus.TakeLast(MaxCpus)) : null;
 
-    /// <summary>Says why the node can have no lane, and what to do; null when it can have one.</summary>
+    /// <summary>Returns why the node cannot use the quarantine, and how to fix that; null if it can.</summary>
     public static (string Reason, string Hint)? FindObstacle(NodeSpec node)
     {
         if (node.Client == ValidatorClient.Firedancer)
@@ -35,7 +37,7 @@ internal static class NodeQuarantine
             );
         }
 
-        // The other CPU builds the packet anew, without a tag that the NIC has stripped (Linux: __xdp_build_skb_from_frame).
+        // The quarantine CPU rebuilds the packet, and loses a VLAN tag that the NIC has stripped (Linux: __xdp_build_skb_from_frame).
         var hasVlan = node.Interfaces.Any(link => link.Vlan is not null && link.Name == node.Interface?.Name);
         if (hasVlan && Offloads.Translate((node.Layout?.Nic ?? new()).Features).GetValueOrDefault("rx-vlan-hw-parse", true))
         {
@@ -50,6 +52,9 @@ internal static class NodeQuarantine
             );
     }
 
-    /// <summary>A lane on a network CPU would take its time from the NIC's ring, where staked packets wait.</summary>
+    /// <summary>
+    /// Returns the housekeeping CPUs that are not network CPUs. On a network CPU, the quarantine would delay staked packets in the NIC's
+    /// ring.
+    /// </summary>
     private static CpuSet SpareCpus(NodeSpec node) => node.Layout?.Cpus is { } cpus ? cpus.Housekeeping.Except(cpus.Network) : CpuSet.Empty;
 }

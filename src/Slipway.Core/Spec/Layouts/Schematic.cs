@@ -11,15 +11,15 @@ public sealed record Schematic
 {
     public static Schematic Empty { get; } = new();
 
-    /// <summary>In the order in which they stand on the command line. Words without quotes, spaces and '#'.</summary>
+    /// <summary>The kernel arguments in command-line order. They contain no quotes, spaces or '#'.</summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
-    /// <summary>As <c>vendor/name</c>. Another order is another id for the same image, so Slipway sorts its own.</summary>
+    /// <summary>The extensions, as <c>vendor/name</c>. Their order affects the id, so Slipway sorts the lists that it creates.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     public bool IsEmpty => KernelArguments.Count + Extensions.Count == 0;
 
-    /// <summary>The canonical form: Go's YAML encoder, four spaces an indent, empty parts left out.</summary>
+    /// <summary>Returns the canonical YAML as Go's encoder writes it, with four-space indents and without empty sections.</summary>
     public string ToYaml()
     {
         if (IsEmpty)

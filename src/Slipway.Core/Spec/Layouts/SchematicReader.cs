@@ -4,13 +4,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Installers;
 
-/// <summary>Reads what a node or an image factory tells of a schematic.</summary>
+/// <summary>Parses a schematic that a node or an image factory reports.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SchematicReader
 {
     /// <summary>
-    /// Null when the text is no schematic, or says what Slipway has no word for (an overlay, META values): such a one must not
-    /// be taken for less than it is.
+    /// Returns null if the text is not a schematic, or has settings that Slipway does not model, such as an overlay or META values.
+    /// Ignoring those settings would misrepresent the image.
     /// </summary>
     public static Schematic? Read(string yaml)
     {

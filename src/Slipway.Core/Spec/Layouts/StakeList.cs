@@ -9,19 +9,23 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Layouts;
 
 /// <summary>
-/// The file of <c>xdp.stake.file</c>: stake in lamports by address. Checked here, since an agent tells of a bad one only when it is on its
-/// node.
+/// Reads the file in <c>xdp.stake.file</c>, which maps addresses to stake in lamports. It is validated here, because the agent can report
+/// an invalid file only after the file is deployed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StakeList
 {
-    /// <summary>Where the machine config puts it for the agent.</summary>
+    /// <summary>The path at which the machine config provides the list to the agent.</summary>
     public const string NodePath = "/usr/local/etc/slipway/stake.json";
 
-    /// <summary>The main cluster has some 6,000 nodes, 170 KB; the list is in the machine config of each validator's node.</summary>
+    /// <summary>
+    /// Limits the list's size, because it is stored in each validator node's machine config. Mainnet has about 6,000 nodes, or 170 KB.
+    /// </summary>
     private const int MaxEntries = 20_000;
 
-    /// <summary>Public clusters have hundreds of validators with stake. A list with fewer is a test, or was cut off.</summary>
+    /// <summary>
+    /// Public clusters have hundreds of staked validators. A list with fewer than this number is a test or was truncated.
+    /// </summary>
     private const int FewStakes = 50;
 
     private const int MaxFindings = 5;
@@ -140,7 +144,9 @@ public static class StakeList
         return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
-    /// <summary>As the agent sees it (Addresses.IsSource): it refuses a list with an address that no packet can come from.</summary>
+    /// <summary>
+    /// True if a packet can have this source address. The agent rejects a list with any other address (Addresses.IsSource).
+    /// </summary>
     private static bool IsSource(IPAddress address)
     {
         var bytes = address.GetAddressBytes();

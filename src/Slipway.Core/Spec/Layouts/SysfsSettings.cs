@@ -3,9 +3,8 @@ using System.Globalization;
 namespace Slipway.Core.Layouts;
 
 /// <summary>
-/// A node's settings under /sys: masks of workqueues, packet steering (Linux:
-/// Documentation/networking/scaling.rst), packet processing threads, the smaller huge pages. Interrupt affinities are not
-/// here: they live under /proc/irq, where no machine config reaches; the XDP agent sets them.
+/// Derives a node's settings under /sys: workqueue masks, packet steering (Linux: Documentation/networking/scaling.rst), threaded NAPI and
+/// the smaller huge pages. The XDP agent sets the interrupt affinities instead, because a machine config cannot write to /proc/irq.
 /// </summary>
 internal static class SysfsSettings
 {
@@ -60,7 +59,7 @@ internal static class SysfsSettings
 
         if (profile.Client == ValidatorClient.Firedancer)
         {
-            // Its sockets poll; interrupts only get in their way (Firedancer: configure stage sysfs-poll).
+            // Firedancer polls its sockets, so interrupts only slow it down (Firedancer: configure stage sysfs-poll).
             yield return (Key(name, "napi_defer_hard_irqs"), "2");
             yield return (Key(name, "gro_flush_timeout"), "200000");
         }
@@ -75,13 +74,13 @@ internal static class SysfsSettings
     {
         if (queues == 1)
         {
-            // One queue is one CPU's interrupt; software spreads its packets, after XDP. There is no choice of a TX queue,
-            // and the kernel refuses xps_cpus (net/core/net-sysfs.c, xps_cpus_store).
+            // A single queue interrupts only one CPU, so RPS spreads its packets after XDP. With only one TX queue, the kernel rejects
+            // xps_cpus (net/core/net-sysfs.c, xps_cpus_store).
             yield return (RpsKey(link), cpus.Network.ToMask());
             yield break;
         }
 
-        // Each CPU sends through one queue, and the queues have as many CPUs as one another.
+        // Each CPU sends through one queue, and the CPUs are spread evenly across the queues.
         var all = cpus.All.Cpus;
         for (var queue = 0; queue < queues; queue++)
         {

@@ -2,12 +2,12 @@ using Slipway.Core.Spec.Shapes;
 
 namespace Slipway.Core.Spec.Reading;
 
-/// <summary>Tells where a key belongs that stands in the wrong mapping.</summary>
+/// <summary>Suggests the correct location of a key that appears in the wrong mapping.</summary>
 internal sealed class KeyPlaces(ValueShape root)
 {
     private ILookup<string, string> Places => field ??= Collect("", root).ToLookup(place => place.Key, place => place.Parent);
 
-    /// <summary>Null for a key that cluster.yaml has nowhere.</summary>
+    /// <summary>Returns null if cluster.yaml has no key with this name.</summary>
     public string? Hint(string key)
     {
         var places = Places[key].Distinct().Select(place => place.Length == 0 ? "to the top level" : $"under {place}").ToList();

@@ -8,10 +8,10 @@ internal abstract class KeyType<T>
 {
     public abstract ValueShape Shape { get; }
 
-    /// <param name="value">It has the shape.</param>
+    /// <param name="value">A value that has already been validated against the shape.</param>
     public abstract T Read(SpecValue value);
 
-    /// <summary>As it would stand in the file, for defaults; null for nothing.</summary>
+    /// <summary>Converts a value to its form in the file, for showing defaults; null if there is nothing to show.</summary>
     public abstract JsonNode? Write(T value);
 }
 

@@ -16,7 +16,7 @@ internal static class KeyTypes
     public static KeyType<bool> Flag { get; } =
         new SimpleType<bool>(new BooleanShape(), value => value.BooleanOf()!.Value, value => JsonValue.Create(value));
 
-    /// <summary>Text, numbers and booleans, each taken as the text that it is.</summary>
+    /// <summary>Accepts any scalar, and reads numbers and booleans as text.</summary>
     public static KeyType<string> AnyText(TextFormat format) => Text(format, text => text, text => text, anyScalar: true);
 
     public static KeyType<string> Text(TextFormat format) => Text(format, text => text, text => text);
@@ -28,14 +28,14 @@ internal static class KeyTypes
             value => JsonValue.Create(write is null ? value?.ToString() : write(value))
         );
 
-    /// <param name="minimum">Included, as is the maximum.</param>
+    /// <param name="minimum">The lowest allowed value. The maximum is also inclusive.</param>
     public static KeyType<int> Integer(int minimum, int maximum) =>
         new SimpleType<int>(new IntegerShape(minimum, maximum), value => value.IntegerOf()!.Value, value => JsonValue.Create(value));
 
-    /// <summary>One of the words, kept as it is.</summary>
+    /// <summary>Accepts one of the words, and returns it as a string.</summary>
     public static KeyType<string> Choice(params string[] words) => Choice([.. words.Select(word => (word, word))]);
 
-    /// <summary>One of the words, each with what it stands for.</summary>
+    /// <summary>Accepts one of the words, and returns its associated value.</summary>
     public static KeyType<T> Choice<T>(params IReadOnlyList<(string Word, T Value)> choices) =>
         new SimpleType<T>(
             new ChoiceShape([.. choices.Select(choice => choice.Word)]),
@@ -64,7 +64,7 @@ internal static class KeyTypes
     public static KeyType<IReadOnlyList<string>> Networks(int most = 256) =>
         List(Text(AddressFormats.NetworkOrAddress, Cidrs.Canonical), most: most);
 
-    /// <summary>Networks that addresses are taken from, in CIDR form with the host bits zero.</summary>
+    /// <summary>Networks from which addresses are assigned, as CIDRs with zero host bits.</summary>
     public static KeyType<IReadOnlyList<string>> AddressRanges(int least = 0, int most = 256) =>
         List(Text(AddressFormats.Network, Cidrs.Canonical), least, most);
 
@@ -72,7 +72,7 @@ internal static class KeyTypes
     public static KeyType<(string Path, int Line)> FileName { get; } =
         new SimpleType<(string Path, int Line)>(new TextShape(MiscFormats.Path), value => (value.Text, value.Line), _ => null);
 
-    /// <summary>Machine config patches, each in a file or written out.</summary>
+    /// <summary>Machine config patches, each a file path or inline YAML.</summary>
     public static KeyType<IReadOnlyList<PatchRef>> Patches { get; } =
         List(
             new SimpleType<PatchRef>(

@@ -7,19 +7,19 @@ namespace Slipway.Core.Spec.Shapes;
 /// <summary>
 /// The keys of one mapping and the properties of the record that they set. The record's initial values are the defaults.
 /// </summary>
-/// <param name="blank">For a record without a constructor that takes nothing.</param>
+/// <param name="blank">The initial record, if its type has no parameterless constructor.</param>
 internal sealed class Mapping<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] T>(
     T? blank = null
 ) : KeyType<T>
     where T : class
 {
-    // Its required properties are null: their keys are required too, so the reader has found them.
+    // Required properties start as null. Their keys are also required, so reading a valid spec always sets them.
     private readonly T _blank = blank ?? Activator.CreateInstance<T>();
     private readonly List<KeyShape> _keys = [];
     private readonly List<Func<T, SpecValue, T>> _setters = [];
     private readonly Dictionary<string, Func<T, JsonNode?>> _getters = [];
 
-    /// <summary>Keys of which one and only one must be there; none when empty.</summary>
+    /// <summary>Keys of which exactly one must be present; empty if there is no such constraint.</summary>
     public IReadOnlyList<string> ExactlyOne { get; init; } = [];
 
     /// <inheritdoc cref="MappingShape.MayBeEmpty"/>
@@ -36,22 +36,22 @@ internal sealed class Mapping<[DynamicallyAccessedMembers(DynamicallyAccessedMem
             HintForKey = HintForKey,
         };
 
-    /// <summary>A key that must be there.</summary>
+    /// <summary>Adds a required key.</summary>
     public Mapping<T> Required<TValue>(string name, KeyType<TValue> type, string description, Func<T, TValue, T> set) =>
         Add(new KeyShape(name, type.Shape, description, Required: true), type, set);
 
-    /// <summary>A key that sets nothing when it is left out.</summary>
+    /// <summary>Adds an optional key without a default.</summary>
     public Mapping<T> Key<TValue>(string name, KeyType<TValue> type, string description, Func<T, TValue, T> set) =>
         Add(new KeyShape(name, type.Shape, description), type, set);
 
-    /// <summary>A key with a default: what the property has in a new record.</summary>
+    /// <summary>Adds an optional key whose default is the property's value in a new record.</summary>
     public Mapping<T> Key<TValue>(string name, KeyType<TValue> type, string description, Func<T, TValue> get, Func<T, TValue, T> set)
     {
         _getters[name] = record => type.Write(get(record));
         return Add(new KeyShape(name, type.Shape, description, _getters[name](_blank)?.ToJsonString()), type, set);
     }
 
-    /// <summary>A mapping in the file whose keys set properties of this same record.</summary>
+    /// <summary>Adds a nested mapping whose keys set properties of the same record.</summary>
     public Mapping<T> Section(string name, Mapping<T> section, string description, bool required = false)
     {
         _keys.Add(new KeyShape(name, section.Shape, description, Required: required));

@@ -3,13 +3,13 @@ namespace Slipway.Core.Spec.Shapes;
 /// <summary>A mapping whose keys are known.</summary>
 internal sealed record MappingShape(params IReadOnlyList<KeyShape> Keys) : ValueShape
 {
-    /// <summary>Keys of which one and only one must be there; none when empty.</summary>
+    /// <summary>Keys of which exactly one must be present; empty if there is no such constraint.</summary>
     public IReadOnlyList<string> ExactlyOne { get; init; } = [];
 
-    /// <summary>True where the name alone says something, so that <c>name:</c> means <c>name: {}</c>.</summary>
+    /// <summary>True if the key is meaningful without a value, so that <c>name:</c> means <c>name: {}</c>.</summary>
     public bool MayBeEmpty { get; init; }
 
-    /// <summary>Says what to write in the place of an unknown key that people often try, or returns null.</summary>
+    /// <summary>Returns advice for an unknown key that users often try, or null.</summary>
     public Func<string, string?>? HintForKey { get; init; }
 
     public override string Kind => "a mapping";
@@ -18,6 +18,6 @@ internal sealed record MappingShape(params IReadOnlyList<KeyShape> Keys) : Value
 }
 
 /// <summary>One key of a mapping.</summary>
-/// <param name="Description">One or two sentences: in editors as the tooltip, in a drafted file as the comment.</param>
-/// <param name="Default">As JSON, for editors; null when the key is required or when leaving it out means "nothing".</param>
+/// <param name="Description">One or two sentences, shown as the tooltip in editors and as the comment in a drafted file.</param>
+/// <param name="Default">The default as JSON, for editors; null if the key is required or has no default.</param>
 internal sealed record KeyShape(string Name, ValueShape Shape, string Description, string? Default = null, bool Required = false);

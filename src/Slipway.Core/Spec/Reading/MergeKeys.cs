@@ -4,12 +4,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// YAML's merge key (yaml.org/type/merge.html): a mapping's own keys win, then the earlier of its sources. No node is copied, so findings
-/// keep their lines, and the result is within the limits on aliases that the text has passed.
+/// Resolves YAML merge keys (yaml.org/type/merge.html). A mapping's own keys take precedence, followed by its sources in order. No node is
+/// copied, so findings keep their lines, and the result stays within the alias limits that were already checked.
 /// </summary>
 internal static class MergeKeys
 {
-    /// <summary>Replaces each <c>&lt;&lt;</c> below a node by the entries that it brings.</summary>
+    /// <summary>Replaces each <c>&lt;&lt;</c> below a node with the merged entries.</summary>
     /// <returns>The same node.</returns>
     public static YamlNode Resolve(string file, YamlNode node, ICollection<Diagnostic> findings)
     {
@@ -43,7 +43,9 @@ internal static class MergeKeys
         return node;
     }
 
-    /// <summary>True when a mapping as it is written gets a key only by a merge: writing the key would replace all below it.</summary>
+    /// <summary>
+    /// True if an unresolved mapping has a key only through a merge. Adding the key explicitly would replace its whole inherited value.
+    /// </summary>
     public static bool Inherits(YamlMappingNode map, string key) =>
         map.Find(key) is null && Entries(map).Any(entry => entry.Key.KeyText() == key);
 

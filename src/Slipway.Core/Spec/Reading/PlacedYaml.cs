@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// Writes a part of cluster.yaml as a text of its own in which every key and value stands at the line and column that it has in the file:
-/// whoever reads the text reports places that the user finds. It is flow style, which lets tokens stand anywhere.
+/// Writes part of cluster.yaml as separate YAML text in which every key and value keeps its original line and column. Errors in that text
+/// then point to the right place in cluster.yaml. The output uses flow style, which allows tokens at any position.
 /// </summary>
 internal sealed class PlacedYaml
 {
@@ -20,7 +20,7 @@ internal sealed class PlacedYaml
         return writer._text.Append('\n').ToString();
     }
 
-    /// <summary>Writes the documents of a file. Each separator takes the line before its document, where the file has it too.</summary>
+    /// <summary>Writes the documents of a file. Each separator is on the line before its document, as in the original file.</summary>
     public static string Write(IReadOnlyList<YamlNode> documents)
     {
         var writer = new PlacedYaml();
@@ -44,7 +44,7 @@ internal sealed class PlacedYaml
         switch (node)
         {
             case YamlMappingNode map:
-                // The brace takes the place before the first key, which in a block is free.
+                // The brace goes in the column before the first key, which is unused in block style.
                 MoveTo(map.Children.Count > 0 ? map.Children.First().Key : map, before: 1);
                 Append("{");
                 foreach (var (key, value) in map.Children)
@@ -75,7 +75,9 @@ internal sealed class PlacedYaml
         }
     }
 
-    /// <summary>Lines and blanks up to where the node stands; none when that is behind already, as with an alias.</summary>
+    /// <summary>
+    /// Pads with line breaks and spaces up to the node's position. Adds nothing if the output is already past it, as with an alias.
+    /// </summary>
     private void MoveTo(YamlNode node, int before = 0)
     {
         for (; _line < node.Start.Line; _line++)

@@ -63,7 +63,7 @@ internal sealed partial class ShapeReader
             return true;
         }
 
-        // 'on' is one letter away from words that mean the opposite, such as 'non'.
+        // Never suggest 'on', which is one letter away from words that mean the opposite, such as 'non'.
         var similar = DidYouMean.Suggest(text, shape.Choices.Except(["on"]));
         Refuse(path, node, $"found {Excerpt.Quote(text)}", shape.Kind, similar is null ? null : $"did you mean '{similar}'?");
         return false;
@@ -77,7 +77,7 @@ internal sealed partial class ShapeReader
             && int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             && number >= shape.Minimum
             && number <= shape.Maximum
-            // 010 is ten to YAML 1.2 and eight to YAML 1.1: nobody knows what was meant.
+            // Leading zeros are ambiguous: 010 is ten in YAML 1.2 and eight in YAML 1.1.
             && number.ToString(CultureInfo.InvariantCulture) == text
         )
         {
@@ -107,7 +107,10 @@ internal sealed partial class ShapeReader
         return false;
     }
 
-    /// <summary>Advice on the spelling of a variable would make its name the value.</summary>
+    /// <summary>
+    /// Reports an invalid value. A value that looks like a variable gets no spelling hint, which would only turn the variable's name into
+    /// the value.
+    /// </summary>
     private void Refuse(string path, YamlScalarNode node, string message, string expected, string? hint) =>
         findings.Error(
             path,

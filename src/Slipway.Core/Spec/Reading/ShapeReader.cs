@@ -6,12 +6,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// Holds YAML nodes against their shapes. Everything that does not fit is a finding; valid input comes back as
-/// <see cref="SpecValue"/>. Never stops at the first error.
+/// Validates YAML nodes against their shapes, and returns the valid input as a <see cref="SpecValue"/>. It reports every mismatch as a
+/// finding, and does not stop at the first error.
 /// </summary>
 internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces places)
 {
-    /// <summary>The value, or null when it does not fit (and a finding says so).</summary>
+    /// <summary>Returns the value, or reports a finding and returns null if the node does not match the shape.</summary>
     public SpecValue? Read(string path, YamlNode node, ValueShape shape)
     {
         if (HasForeignTag(node))
@@ -105,7 +105,7 @@ internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces place
         var chosen = mapping.Children.Keys.Where(key => shape.ExactlyOne.Contains(KeyText(key))).ToList();
         if (chosen.Count == 0)
         {
-            // An unknown key has been told already; most likely it was meant to be one of these.
+            // Stay quiet if an unknown key was already reported, because that key is probably a misspelling of one of these.
             if (given.All(name => shape.Find(name) is not null))
             {
                 findings.Error(value.Path, mapping, $"none of {names} is set", "exactly one of them");
@@ -187,7 +187,10 @@ internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces place
         return value;
     }
 
-    /// <summary>A tag makes something else of a text (<c>!!binary</c>); only those that say what YAML says anyway are harmless.</summary>
+    /// <summary>
+    /// True if the node has a tag that changes its type, such as <c>!!binary</c>. The standard tags for strings, mappings and lists are
+    /// harmless.
+    /// </summary>
     private static bool HasForeignTag(YamlNode node) =>
         !node.Tag.IsEmpty
         && !node.Tag.IsNonSpecific

@@ -22,14 +22,14 @@ internal sealed class SpecFindings(string file)
     public void Warning(SpecValue at, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Warning, at.Path, at.Node, message, expected, hint);
 
-    /// <summary>A warning about a choice that works.</summary>
+    /// <summary>Adds an advisory warning about a setting that is valid and works.</summary>
     public void Advice(SpecValue at, string message, string? expected, string hint) =>
         Add(Severity.Warning, at.Path, at.Node, message, expected, hint, isAdvice: true);
 
     public void Error(string path, YamlNode at, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Error, path, at, message, expected, hint);
 
-    /// <summary>Adds an error that stops only the change of one part, at a place inside a value.</summary>
+    /// <summary>Adds an error at a position inside a value. The error blocks only changes to one part of the cluster.</summary>
     /// <param name="stops">A <see cref="FaultScope"/>.</param>
     public void Fault(string stops, SpecValue at, (int Line, int Column) place, string message, string? expected, string? hint) =>
         _all.Add(Diagnostic.AtLine(file, place.Line, place.Column, message, expected, hint) with { Path = at.Path, Stops = stops });

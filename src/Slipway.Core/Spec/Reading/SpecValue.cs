@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// One value of cluster.yaml that has the right shape, with its place. Invalid values are omitted (and reported), so rules work
-/// with what there is and never meet a wrong type.
+/// A value from cluster.yaml that matches its shape, with its location. Invalid values are reported and omitted, so rules never see a wrong
+/// type.
 /// </summary>
 internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
 {
@@ -29,17 +29,17 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
             _ => "",
         };
 
-    /// <summary>The right ones among the items, in their order.</summary>
+    /// <summary>The valid items of a list, in order.</summary>
     public IReadOnlyList<SpecValue> Items => _items;
 
-    /// <summary>Entries of a mapping whose keys the user chooses: the right ones, in their order.</summary>
+    /// <summary>The valid entries of a mapping with user-chosen keys, in order.</summary>
     public IReadOnlyDictionary<string, SpecValue> Entries => _children;
 
-    /// <summary>False when an item or key under it was left out.</summary>
+    /// <summary>False if an item or key under this value was omitted as invalid.</summary>
     public bool IsWhole { get; private set; } = true;
 
-    /// <summary>The value under the keys, or null when it is absent or wrong.</summary>
-    /// <exception cref="InvalidOperationException">cluster.yaml has no such key: a mistake in our own code.</exception>
+    /// <summary>Returns the value under the keys, or null if it is absent or invalid.</summary>
+    /// <exception cref="InvalidOperationException">cluster.yaml defines no such key, which is a bug in Slipway.</exception>
     public SpecValue? Find(params ReadOnlySpan<string> keys)
     {
         var value = this;

@@ -3,18 +3,19 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec.Shapes;
 
 /// <summary>
-/// Allowed values at one position in cluster.yaml. The reader, the JSON Schema and the comments of a drafted file all come from
-/// these, so they cannot say different things.
+/// Describes the allowed values at one position in cluster.yaml. The reader, the JSON Schema and the comments of a drafted file all derive
+/// from these shapes, so they cannot disagree.
 /// </summary>
 internal abstract record ValueShape
 {
-    /// <summary>With its article, as in "a list".</summary>
+    /// <summary>The description in messages, with its article, such as "a list".</summary>
     public abstract string Kind { get; }
 }
 
 /// <summary>Text of a certain form.</summary>
-/// <param name="AnyScalar">True where an unquoted number or boolean is taken as the text that it is, as disk serials are often
-/// digits.</param>
+/// <param name="AnyScalar">
+/// True to read an unquoted number or boolean as text, for example for disk serial numbers that have only digits.
+/// </param>
 internal sealed record TextShape(TextFormat Format, bool AnyScalar = false) : ValueShape
 {
     public override string Kind => Format.Name;
@@ -43,8 +44,8 @@ internal sealed record IntegerShape(int Minimum, int Maximum) : ValueShape
     public override string Kind => $"a whole number from {Minimum} to {Maximum}";
 }
 
-/// <summary>True or false, by any word that YAML 1.1 has for them.</summary>
-/// <param name="OnlyTrue">For a key whose being there is the choice.</param>
+/// <summary>A boolean, in any spelling that YAML 1.1 allows.</summary>
+/// <param name="OnlyTrue">True for a key that is either absent or true.</param>
 internal sealed record BooleanShape(bool OnlyTrue = false) : ValueShape
 {
     public override string Kind => OnlyTrue ? "true" : "true or false";
@@ -58,7 +59,7 @@ internal sealed record BooleanShape(bool OnlyTrue = false) : ValueShape
         };
 }
 
-/// <summary>A list of values of one shape; both counts included.</summary>
+/// <summary>A list of values with the same shape. The minimum and maximum lengths are inclusive.</summary>
 internal sealed record ListShape(ValueShape Item, int Least = 0, int Most = 256) : ValueShape
 {
     public override string Kind => "a list";
@@ -70,13 +71,13 @@ internal sealed record MapShape(TextFormat Key, ValueShape Value) : ValueShape
     public override string Kind => "a mapping";
 }
 
-/// <summary>A mapping that others define: chart values or a piece of machine config.</summary>
+/// <summary>A mapping whose schema is defined elsewhere, such as Helm values or part of a machine config.</summary>
 internal sealed record FreeShape(string What) : ValueShape
 {
     public override string Kind => $"a mapping ({What})";
 }
 
-/// <summary>A command line is a list of words, or a text of any number of lines.</summary>
+/// <summary>A command line, written as a list of words or as text with any number of lines.</summary>
 internal sealed record CommandLineShape(ListShape Words) : ValueShape
 {
     public override string Kind => "a list of arguments, or a command line as text";

@@ -4,7 +4,7 @@ using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Rules;
 
-/// <summary>Rules about the installer that brings the XDP filter's extension to the nodes.</summary>
+/// <summary>Rules about the installer that provides the XDP filter's extension.</summary>
 internal static class ExtensionRules
 {
     /// <summary>Warns about nodes that cannot get the filter. Only the installation or upgrade of such a node is refused.</summary>
@@ -47,7 +47,7 @@ internal static class ExtensionRules
         (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos
         && !NodeImage.AcceptsArchive(ReleaseVersion.Parse(talos));
 
-    /// <summary>An image factory of the operator's own may have the filter.</summary>
+    /// <summary>True if the spec lists the filter as an extension of the node. An operator's own image factory may offer it.</summary>
     private static bool ListsFilter(SpecValue root, SpecValue node) =>
         new[] { root.Find("talos"), ProfileRules.FindProfile(root, node), node.Find("talos") }
             .SelectMany(section => section?.ItemsOf("extensions") ?? [])

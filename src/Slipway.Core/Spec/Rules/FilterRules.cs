@@ -12,15 +12,17 @@ internal static class FilterRules
     /// <summary>CONFIG_HZ of Talos' kernel.</summary>
     private const int Ticks = 250;
 
-    /// <summary>The length of a prefix; no provider of feeds owns a shorter one.</summary>
+    /// <summary>The shortest plausible prefix length of a feed's network. No feed provider owns a larger network.</summary>
     private const int WidestFeed = 8;
 
-    /// <summary>From here on Cilium tries again with multi-buffer support when a driver refuses a large MTU (cilium PR 41967).</summary>
+    /// <summary>
+    /// The first Cilium version that retries with multi-buffer support when a driver rejects a large MTU (cilium PR 41967).
+    /// </summary>
     private static readonly ReleaseVersion s_loadsWithFragments = new(1, 19, 0);
 
     /// <summary>
-    /// A NIC has one XDP hook. Cilium 1.16 to 1.19 has no dispatcher: with native acceleration its agent dies when the hook is taken, with
-    /// best-effort whoever comes first keeps it.
+    /// Checks that Cilium and the filter do not compete for the NIC's only XDP hook. Cilium 1.16 to 1.19 has no dispatcher. With native
+    /// acceleration, its agent crashes if the hook is occupied; with best-effort, the first program to attach keeps the hook.
     /// </summary>
     public static void CheckXdpHook(SpecValue root, SpecFindings findings)
     {
@@ -57,13 +59,13 @@ internal static class FilterRules
         }
     }
 
-    /// <summary>Checks that a filter which is on fits the validators that it guards.</summary>
+    /// <summary>Checks that an enabled filter is compatible with the validators that it protects.</summary>
     public static IEnumerable<Diagnostic> CheckValidators(ClusterSpec spec, string file) =>
         spec.Xdp.Mode == FilterMode.Off
             ? []
             : [.. CheckAnyValidator(spec, file), .. CheckOwnRpc(spec, file), .. CheckFiredancer(spec, file)];
 
-    /// <summary>Warns of a local stake source on another port than the RPC of the spec's validators.</summary>
+    /// <summary>Warns if a local stake source uses a different port than the RPC of the spec's validators.</summary>
     private static IEnumerable<Diagnostic> CheckOwnRpc(ClusterSpec spec, string file)
     {
         var port = spec.Policies.Rpc.First;
@@ -79,7 +81,7 @@ internal static class FilterRules
         }
     }
 
-    /// <summary>The agent takes the slot of every NIC unless its configuration names an interface.</summary>
+    /// <summary>Warns of a Firedancer node without an interface, where the agent would occupy the XDP slot of every NIC.</summary>
     private static IEnumerable<Diagnostic> CheckFiredancer(ClusterSpec spec, string file) =>
         from node in ValidatorNodes.Find(spec)
         where node is { Client: ValidatorClient.Firedancer, Interface: null, Layout: null or { XdpSlot: null } }
@@ -91,7 +93,7 @@ internal static class FilterRules
             "give the node an 'interface'; the filter then leaves the slot free"
         );
 
-    /// <summary>Only validators get the filter, so a mode without one protects nothing.</summary>
+    /// <summary>Warns if the filter is enabled but no node is a validator, because only validator nodes get the filter.</summary>
     private static IEnumerable<Diagnostic> CheckAnyValidator(ClusterSpec spec, string file)
     {
         if (ValidatorNodes.Find(spec).Count == 0)
@@ -105,7 +107,10 @@ internal static class FilterRules
         }
     }
 
-    /// <summary>A node without a lane drops strangers' excess, which protects it as well, so a missing lane is only a warning.</summary>
+    /// <summary>
+    /// Checks xdp.quarantine. A node that cannot use the quarantine gets only a warning, because it is still protected: it drops the excess
+    /// packets instead.
+    /// </summary>
     public static IEnumerable<Diagnostic> CheckQuarantine(ClusterSpec spec, string file)
     {
         const string key = "xdp.quarantine";
@@ -244,7 +249,7 @@ internal static class FilterRules
             }
         }
 
-        // The word none has no keys.
+        // A rate limit of 'none' has no keys.
         static int? Number(SpecValue? bucket, string key) => bucket?.Entries.GetValueOrDefault(key)?.IntegerOf();
     }
 }

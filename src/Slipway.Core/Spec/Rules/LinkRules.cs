@@ -9,7 +9,9 @@ internal static class LinkRules
 {
     private static readonly string[] s_hashingModes = ["802.3ad", "balance-xor", "balance-tlb"];
 
-    /// <summary>The node stays reachable once it has its addresses, and the link of its pods' traffic carries their packets.</summary>
+    /// <summary>
+    /// Warns if a node's static addresses would make it unreachable, or if the link for pod traffic has a smaller MTU than the cluster.
+    /// </summary>
     public static void CheckInterfaces(SpecValue root, SpecFindings findings)
     {
         var mtu = root.IntegerOf("network", "mtu") ?? new NetworkSpec().Mtu;
@@ -56,7 +58,7 @@ internal static class LinkRules
         }
     }
 
-    /// <summary>A bond has members, each once, and nothing that its mode has no use for.</summary>
+    /// <summary>Checks that each bond has members, lists each only once, and has no settings that its mode does not use.</summary>
     public static void CheckBonds(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))

@@ -6,7 +6,7 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about the cluster's address ranges, its endpoint and its operators.</summary>
 internal static class NetworkRules
 {
-    /// <summary>The endpoint leads to control planes, and to more than one of them where there is more than one.</summary>
+    /// <summary>Checks that the endpoint is not a worker's address, and warns if it reaches only one of several control planes.</summary>
     public static void CheckEndpoint(SpecValue root, SpecFindings findings)
     {
         if (SpecNetworks.Endpoint(root) is not var (at, host))
@@ -42,10 +42,7 @@ internal static class NetworkRules
         }
     }
 
-    /// <summary>
-    /// Pods, services, nodes and operators have addresses of their own: where two could have the same one, packets go to the wrong one of
-    /// them.
-    /// </summary>
+    /// <summary>Checks that the addresses of pods, services, nodes and operators do not overlap, which would misroute packets.</summary>
     public static void CheckOverlap(SpecValue root, SpecFindings findings)
     {
         List<Range> inner =
@@ -143,12 +140,13 @@ internal static class NetworkRules
             return SpecNetworks.Read(list).Select(entry => new Range(entry.At, entry.Cidr, what));
         }
 
-        // When the whole section is wrong nobody knows what was meant, and the default is no better guess than any.
+        // If the section has errors, the intended range is unknown, so the default is not assumed.
         return root.Find("network") is { IsWhole: false } || !Cidr.TryParse(fallback, out var cidr) ? [] : [new Range(null, cidr, what)];
     }
 
     /// <summary>
-    /// Dual-stack: at most one range a family, and services of the families that pods have (Kubernetes, "IPv4/IPv6 dual-stack").
+    /// Checks that there is at most one range per address family, and that pods have every family that services have (Kubernetes,
+    /// "IPv4/IPv6 dual-stack").
     /// </summary>
     public static void CheckAddressFamilies(SpecValue root, SpecFindings findings)
     {
@@ -190,7 +188,7 @@ internal static class NetworkRules
         }
     }
 
-    /// <summary>Operators are named, and nothing that is denied covers them, the nodes or the API endpoint.</summary>
+    /// <summary>Checks that operator networks are set, and that no denied network overlaps the operators or the nodes.</summary>
     public static void CheckOperatorNetworks(SpecValue root, SpecFindings findings)
     {
         var network = root.Find("network");
@@ -233,7 +231,7 @@ internal static class NetworkRules
     }
 
     /// <summary>
-    /// A firewall that blocks all but what is named must know operators and nodes by their addresses, or it cuts them off.
+    /// Checks that the spec has the IP addresses of all operators and nodes, because Talos' firewall blocks every other source.
     /// </summary>
     public static void CheckHostFirewall(SpecValue root, SpecFindings findings)
     {
@@ -269,7 +267,7 @@ internal static class NetworkRules
         }
     }
 
-    /// <param name="At">Null for a default.</param>
+    /// <param name="At">The range's location in the spec; null for a default range.</param>
     private sealed record Range(SpecValue? At, Cidr Cidr, string What)
     {
         public override string ToString() => $"{What} range {Cidr}{(At is null ? " (the default)" : "")}";

@@ -36,7 +36,9 @@ internal static class NicRules
         }
     }
 
-    /// <summary>The agent takes the slot of every NIC unless its configuration names one.</summary>
+    /// <summary>
+    /// Checks that a node whose profile sets xdpSlot has an interface. Without an interface, the agent occupies the slot of every NIC.
+    /// </summary>
     public static void CheckSlot(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))

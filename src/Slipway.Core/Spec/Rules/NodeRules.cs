@@ -8,11 +8,12 @@ namespace Slipway.Core.Spec.Rules;
 internal static class NodeRules
 {
     /// <summary>
-    /// etcd needs a majority: an even number of members survives no more failures than one fewer, and two survive less than one.
+    /// Checks for an odd number of control planes. etcd needs a majority, so an even number of members tolerates no more failures than one
+    /// member fewer, and two members are less reliable than one.
     /// </summary>
     public static void CheckControlPlaneCount(SpecValue root, SpecFindings findings)
     {
-        // A node whose role could not be read would make the count a guess.
+        // The count is unreliable if a node's role could not be read.
         if (root.Find("nodes") is not { IsWhole: true } nodes || nodes.Items.Any(node => node.Find("role") is null))
         {
             return;
@@ -30,7 +31,8 @@ internal static class NodeRules
         }
         else if (count % 2 == 0)
         {
-            // A cluster has an even number after it has lost a control plane. 'up' refuses to create one that way.
+            // This is only a warning, because a running cluster may have lost a control plane. 'up' refuses to create a cluster with an
+            // even number.
             findings.Warning(
                 nodes,
                 $"{count} nodes are control planes",
@@ -40,7 +42,7 @@ internal static class NodeRules
         }
     }
 
-    /// <summary>No two nodes share a name, an address, a mark of identity, a disk or a static address.</summary>
+    /// <summary>Checks that no two nodes share a name, an address, a hardware identifier, a disk or a static address.</summary>
     public static void CheckUnique(SpecValue root, SpecFindings findings)
     {
         var nodes = root.ItemsOf("nodes");
@@ -55,7 +57,7 @@ internal static class NodeRules
         Unique(nodes, findings, "disk", node => Disks(node, "wwid"));
         foreach (var node in nodes)
         {
-            // Machines of one kind have the same paths.
+            // Disk paths must be unique only within a node, because identical machines have the same paths.
             Unique([node], findings, "disk", own => Disks(own, "disk"));
         }
 
@@ -92,7 +94,9 @@ internal static class NodeRules
 
     private static string Expected(string what, bool isSameNode) => isSameNode ? $"another {what}" : $"a different {what} for each node";
 
-    /// <summary>A volume on the install disk, or two on one disk, would destroy each other.</summary>
+    /// <summary>
+    /// Lists the node's install disk and data disks by one identifier. Two uses of the same disk would destroy each other's data.
+    /// </summary>
     private static IEnumerable<(SpecValue At, string Key)> Disks(SpecValue node, string mark) =>
         One(node.Find("install", mark)).Concat(node.Find("disks")?.Entries.Values.SelectMany(disk => One(disk.Find(mark))) ?? []);
 
@@ -104,7 +108,7 @@ internal static class NodeRules
 
     private static string Lower(string text) => text.ToLowerInvariant();
 
-    /// <summary>A disk is only ever wiped by a name that no other disk can have.</summary>
+    /// <summary>Checks that a disk to be wiped is selected by an identifier that no other disk can have.</summary>
     public static void CheckWipe(SpecValue root, SpecFindings findings)
     {
         foreach (var install in root.ItemsOf("nodes").Select(node => node.Find("install")).OfType<SpecValue>())
@@ -126,7 +130,9 @@ internal static class NodeRules
         }
     }
 
-    /// <summary>A lease passes from machine to machine, so only its marks tell that the one there is the node's.</summary>
+    /// <summary>
+    /// Checks that a node with a maintenanceAddress has a hardware identifier, because DHCP may give that address to another machine.
+    /// </summary>
     public static void CheckMaintenanceAddress(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))
@@ -144,7 +150,10 @@ internal static class NodeRules
         }
     }
 
-    /// <summary>Raising talos.version upgrades no node that has a version of its own, as earlier imports wrote for each.</summary>
+    /// <summary>
+    /// Warns if every node overrides talos.version with an older version, so that raising it upgrades nothing. Earlier releases of 'import'
+    /// wrote a version for each node.
+    /// </summary>
     public static void CheckOwnVersions(SpecValue root, SpecFindings findings)
     {
         var own = root.ItemsOf("nodes").Select(node => node.TextOf("talos", "version")).ToList();
@@ -162,7 +171,7 @@ internal static class NodeRules
         }
     }
 
-    /// <summary>No worker has a label that Kubernetes lets it not give itself.</summary>
+    /// <summary>Checks that no worker has a label that Kubernetes forbids a node to set on itself.</summary>
     public static void CheckLabels(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes").Where(node => node.TextOf("role") == "worker"))
@@ -174,7 +183,7 @@ internal static class NodeRules
         }
     }
 
-    /// <summary>An installer that the spec names is used as it is, whatever secureBoot says.</summary>
+    /// <summary>Warns if secureBoot is set but the spec names an unsigned installer, which Slipway would use unchanged.</summary>
     public static void CheckSecureBoot(SpecValue root, SpecFindings findings)
     {
         var installers =

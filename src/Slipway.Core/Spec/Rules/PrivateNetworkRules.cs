@@ -48,7 +48,7 @@ internal static class PrivateNetworkRules
         {
             if (node.IsWhole)
             {
-                // From Talos 1.12 on, a document for one link ends DHCP on all others.
+                // From Talos 1.12, a document for one link disables the default DHCP on all other links.
                 findings.Error(
                     link,
                     "a privateInterface without an interface",
@@ -123,7 +123,7 @@ internal static class PrivateNetworkRules
         }
         else if (own.Count > 0 && !own.Exists(entry => listed.Exists(range => range.Contains(entry.Cidr.Address))))
         {
-            // A running cluster gets its new links first, and moves to them afterwards.
+            // This is only a warning, because a running cluster gets its new links first and moves its traffic to them afterwards.
             findings.Warning(
                 own[0].At,
                 $"{own[0].Cidr} is outside network.privateCIDRs, so etcd, kubelet and Cilium will not use it",
@@ -141,7 +141,7 @@ internal static class PrivateNetworkRules
         }
     }
 
-    /// <summary>Nodes talk to each other by their address of the first family of the services.</summary>
+    /// <summary>Checks that the private network has the address family of the first service CIDR, which nodes use to communicate.</summary>
     private static void CheckFamily(SpecValue root, SpecValue at, IEnumerable<Cidr> networks, SpecFindings findings)
     {
         var first = SpecNetworks.Read(root.Find("network", "serviceCIDRs")).Select(entry => entry.Cidr.IsIpv6).FirstOrDefault();

@@ -24,7 +24,7 @@ internal static class ProfileRules
         ["default_hugepagesz"] = "hugepages",
     };
 
-    /// <summary>Warns of a profile without the huge pages that its client needs. They are hard to allocate after the boot.</summary>
+    /// <summary>Warns of a profile without the huge pages that its client needs. Huge pages are hard to allocate after boot.</summary>
     public static IEnumerable<Diagnostic> CheckHugePages(ClusterSpec spec, string file) =>
         from node in spec.Nodes.DistinctBy(node => node.Profile)
         let build = ClientBuild.ForClient(node.Client)
@@ -38,7 +38,7 @@ internal static class ProfileRules
         };
 
     /// <summary>
-    /// A node's profile is declared, or is called after a client; a slip of the pen would leave a validator without its settings.
+    /// Checks that each node's profile is declared or is the name of a client. A typo would leave a validator without its settings.
     /// </summary>
     public static void CheckNames(SpecValue root, SpecFindings findings)
     {
@@ -67,7 +67,7 @@ internal static class ProfileRules
         }
     }
 
-    /// <summary>The CPU sets of a profile do not contradict each other, its client, or the kernel of Talos.</summary>
+    /// <summary>Checks that a profile's CPU sets are consistent with each other, with its client and with Talos' kernel.</summary>
     public static void CheckCpuLayout(SpecValue root, SpecFindings findings)
     {
         foreach (var (name, profile) in root.Find("profiles")?.Entries ?? new Dictionary<string, SpecValue>())
@@ -167,7 +167,10 @@ internal static class ProfileRules
         }
     }
 
-    /// <summary>siderolabs/pkgs, kernel/build/config-amd64: neither NO_HZ_FULL nor RCU_NOCB_CPU is set.</summary>
+    /// <summary>
+    /// Checks that 'tickless' comes with a custom installer. Talos' kernel has neither NO_HZ_FULL nor RCU_NOCB_CPU (siderolabs/pkgs,
+    /// kernel/build/config-amd64).
+    /// </summary>
     private static void CheckTickless(SpecValue root, SpecValue profile, SpecValue cpus, SpecFindings findings)
     {
         if (cpus.BooleanOf("tickless") is not true)
@@ -202,8 +205,8 @@ internal static class ProfileRules
     private static CpuSet? Set(SpecValue cpus, string key) => cpus.TextOf(key) is { } text ? CpuSet.Parse(text) : null;
 
     /// <summary>
-    /// Own kernel arguments neither take away what Talos cannot boot without, nor say a second time what follows from the layout: the tools
-    /// that build images put arguments of one name together, and which of two counts is then the kernel's business.
+    /// Checks that custom kernel arguments neither override those that Talos needs to boot nor duplicate those derived from the layout.
+    /// Image builders group arguments with the same name, which leaves it to the kernel which duplicate applies.
     /// </summary>
     public static void CheckKernelArguments(SpecValue root, SpecFindings findings)
     {
@@ -212,7 +215,7 @@ internal static class ProfileRules
             Check(profile, _ => true);
         }
 
-        // An imported node has such arguments before a profile says them.
+        // An imported node may have such arguments of its own, which are allowed until its profile has the matching section.
         foreach (var node in root.ItemsOf("nodes"))
         {
             Check(node.Find("talos"), section => FindProfile(root, node)?.Find(section) is not null);
@@ -234,13 +237,13 @@ internal static class ProfileRules
 
     public static bool IsMandatory(string argument) => s_mandatory.Contains(PlainName(argument));
 
-    /// <summary>The section of a profile that the argument follows from: <c>cpus</c>, <c>hugepages</c> or null.</summary>
+    /// <summary>Returns the profile section from which the argument is derived: <c>cpus</c>, <c>hugepages</c> or null.</summary>
     public static string? FindSection(string argument) => s_derived.GetValueOrDefault(PlainName(argument))?.Split('.')[0];
 
     /// <summary>The kernel reads '-' and '_' in names alike (kernel/params.c, dash2underscore).</summary>
     private static string PlainName(string argument) => argument.Split('=')[0].Replace('-', '_');
 
-    /// <param name="isLeftTo">Whether this section of the profile decides on its arguments.</param>
+    /// <param name="isLeftTo">Returns true if the given profile section is responsible for its kernel arguments.</param>
     private static void CheckArgument(SpecValue argument, Func<string, bool> isLeftTo, SpecFindings findings)
     {
         var name = argument.Text.Split('=')[0];

@@ -7,7 +7,9 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about the gateways and routes of a node's interfaces.</summary>
 internal static class RouteRules
 {
-    /// <summary>Each gateway is a neighbor of its link, and each family has one default gateway.</summary>
+    /// <summary>
+    /// Checks that each gateway is directly reachable on its link, and that each address family has at most one default gateway.
+    /// </summary>
     public static void CheckGateways(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))
@@ -105,7 +107,7 @@ internal static class RouteRules
         }
         else if (!address.IsIPv6LinkLocal && !own.Exists(cidr => cidr.Prefix == cidr.Bits || cidr.Contains(address)) && !IsOnLink(address))
         {
-            // A single address has no network, so its gateway is always outside. Beside a network it is more often a typo.
+            // A /32 or /128 address always has its gateway outside its network. With a shorter prefix, such a gateway is usually a typo.
             findings.Error(
                 gateway,
                 $"gateway {address} is in none of the networks {string.Join(", ", own.Select(cidr => cidr.Network))}",
@@ -121,7 +123,9 @@ internal static class RouteRules
                 );
     }
 
-    /// <summary>The link may be a VLAN itself, which has no key 'vlan'.</summary>
+    /// <summary>
+    /// True if the link has a VLAN with static addresses. The path is checked first, because a VLAN itself has no 'vlan' key.
+    /// </summary>
     private static bool HasStaticVlan(SpecValue link) =>
         !link.Path.EndsWith(".vlan", StringComparison.Ordinal) && link.ItemsOf("vlan", "addresses").Count > 0;
 

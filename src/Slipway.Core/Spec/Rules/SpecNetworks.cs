@@ -19,7 +19,7 @@ internal static class SpecNetworks
         }
     }
 
-    /// <summary>The addresses by which nodes are reached and those they shall have; DNS names and loopback left out.</summary>
+    /// <summary>Lists each node's Talos API address and static addresses, except DNS names and a loopback API address.</summary>
     public static IEnumerable<(SpecValue At, IPAddress Address, string Name)> NodeAddresses(SpecValue root)
     {
         foreach (var node in root.ItemsOf("nodes"))

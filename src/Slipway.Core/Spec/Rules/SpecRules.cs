@@ -3,8 +3,8 @@ using Slipway.Core.Spec.Reading;
 namespace Slipway.Core.Spec.Rules;
 
 /// <summary>
-/// One thing that must hold between values of a spec. A rule looks only at what is there and right: what is missing or of a
-/// wrong form has been told by the reader, and a rule does not repeat it.
+/// Checks one constraint between values of a spec. A rule sees only valid values, and does not repeat the reader's findings about missing
+/// or malformed values.
 /// </summary>
 internal delegate void SpecRule(SpecValue root, SpecFindings findings);
 

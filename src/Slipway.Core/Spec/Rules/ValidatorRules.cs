@@ -58,8 +58,9 @@ internal static class ValidatorRules
     }
 
     /// <summary>
-    /// A key that has lost a character may still have the form of one. Such a vote account closes the spec instead: failover would watch
-    /// an account that does not exist.
+    /// Checks that each known validator is a valid key, because a truncated key can still match the pattern. The error blocks only this
+    /// validator. An invalid vote account makes the whole spec unusable instead, because failover would watch an account that does not
+    /// exist.
     /// </summary>
     private static void CheckKnownValidators(SpecValue validator, SpecFindings findings)
     {

@@ -4,10 +4,12 @@ using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Rules;
 
-/// <summary>Rules about the versions of Talos, Kubernetes and Cilium, and the images and charts that bring them.</summary>
+/// <summary>Rules about the versions of Talos, Kubernetes and Cilium, and about their images and charts.</summary>
 internal static class VersionRules
 {
-    /// <summary>No Talos is older than Slipway speaks to, Kubernetes is one that all of them support, and none is known to fail.</summary>
+    /// <summary>
+    /// Checks that Slipway supports each Talos version, that each supports the Kubernetes version, and that no version has a known failure.
+    /// </summary>
     public static void CheckVersions(SpecValue root, SpecFindings findings)
     {
         var table = VersionTable.Known;
@@ -37,7 +39,9 @@ internal static class VersionRules
         }
     }
 
-    /// <summary>Never an error: that would also stop the commands that read, save and rescue.</summary>
+    /// <summary>
+    /// Warns of a version that is newer than Slipway knows. An error would also block the commands for inspection, backup and recovery.
+    /// </summary>
     /// <returns>True when the version is newer than the table.</returns>
     private static bool WarnIfNewer(SpecValue root, SpecValue value, KnownProduct product, SpecFindings findings)
     {
@@ -88,10 +92,12 @@ internal static class VersionRules
         }
     }
 
-    /// <summary>An installer image installs the Talos that its tag names, whatever the spec says beside it.</summary>
+    /// <summary>
+    /// Checks that each installer's tag matches the Talos version in the spec, because the image determines what is installed.
+    /// </summary>
     public static void CheckInstallers(SpecValue root, SpecFindings findings)
     {
-        // No command installs from such a spec, and an error here would stop those that read and rescue.
+        // No command installs from a spec whose Talos version is too new, and an error here would block inspection and recovery.
         if (root.ItemsOf("nodes").Prepend(root).Select(owner => owner.Find("talos", "version")).OfType<SpecValue>().Any(IsRefused))
         {
             return;
@@ -172,7 +178,9 @@ internal static class VersionRules
         return ReleaseVersion.TryParse(tag, out var installed) && installed != wanted ? (tag, wanted) : null;
     }
 
-    /// <summary>Nodes take images that are sent to them since Talos 1.13 (ImageService.Import).</summary>
+    /// <summary>
+    /// Checks that installer archives are used only with Talos 1.13 or later, which can import images (ImageService.Import).
+    /// </summary>
     public static void CheckInstallerArchive(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))
@@ -195,13 +203,15 @@ internal static class VersionRules
         }
     }
 
-    /// <summary>The section that chooses a node's installer: the node's goes before its profile's, and that before the cluster's.</summary>
+    /// <summary>Finds the section that sets a node's installer. The node overrides its profile, which overrides the cluster.</summary>
     public static SpecValue? FindInstallerChoice(SpecValue root, SpecValue node) =>
         new[] { node.Find("talos"), ProfileRules.FindProfile(root, node), root.Find("talos") }.FirstOrDefault(NamesInstaller);
 
     public static bool NamesInstaller(SpecValue? section) => (section?.Find("installer") ?? section?.Find("installerArchive")) is not null;
 
-    /// <summary>Cilium is one whose values Slipway writes; outside what it was tested on upstream is told, not refused.</summary>
+    /// <summary>
+    /// Checks that Slipway supports the Cilium version. A Kubernetes version that Cilium was not tested with only gets a warning.
+    /// </summary>
     public static void CheckCiliumVersion(SpecValue root, SpecFindings findings)
     {
         var value = root.Find("cilium", "version");
@@ -243,7 +253,10 @@ internal static class VersionRules
         }
     }
 
-    /// <summary>Helm checks no signature: the repository's server chooses what runs on every node.</summary>
+    /// <summary>
+    /// Checks the chart's digest, and warns of an HTTP repository without a digest. Helm verifies no signature, so whoever serves the chart
+    /// controls what runs on every node.
+    /// </summary>
     public static void CheckChartDigest(SpecValue root, SpecFindings findings)
     {
         var chart = root.Find("cilium", "chart");

@@ -69,7 +69,7 @@ internal static class VirtualIpRules
 
         bool IsSameAddress(string? text) => IpText.Canonical(text ?? "") == address.ToString();
 
-        // The first and the last address of an IPv4 network name the network and its broadcast.
+        // The first and last addresses of an IPv4 network are its network and broadcast addresses.
         bool IsReserved(Cidr own) =>
             own is { IsIpv6: false, Prefix: < 31 }
             && own.Contains(address)

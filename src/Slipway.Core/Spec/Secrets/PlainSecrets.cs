@@ -5,17 +5,19 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>Returns the plain text of a file, which SOPS may have encrypted.</summary>
-/// <param name="findings">Gets a warning when SOPS has left secrets of the file plain.</param>
+/// <param name="findings">Receives a warning if SOPS left any of the file's secrets unencrypted.</param>
 /// <exception cref="Failures.SlipwayException">The file cannot be decrypted.</exception>
 internal delegate string SopsReader(string file, string text, ICollection<Diagnostic> findings);
 
-/// <summary>Tells by a file's content whether secrets stand in it in plain text. Neither its name nor a section of sops says so.</summary>
+/// <summary>
+/// Detects unencrypted secrets in a file by its content. Neither the file's name nor a 'sops' section proves that it is safe.
+/// </summary>
 internal static partial class PlainSecrets
 {
     private const string SecretName =
         @"(token|pass(word|wd|phrase)|_pass|(\b|_|encryption|cluster|client)secret|(private|preshared|api|auth|access|secret)[-_]?key)";
 
-    /// <summary>Tells whether a text of any format has a private key, a Solana keypair or the token with which nodes join.</summary>
+    /// <summary>True if text in any format contains a private key, a Solana keypair or a node join token.</summary>
     public static bool HasKey(string text) => Key().IsMatch(text);
 
     public static bool LooksLikePatch(string text) => PatchStart().IsMatch(text);
@@ -26,13 +28,15 @@ internal static partial class PlainSecrets
     private static List<string> FindSecretPaths(IEnumerable<(string Path, YamlScalarNode Node)> values) =>
         [.. values.Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
 
-    /// <summary>Finds an encrypted value in a file that has lost its section of sops; null when there is none.</summary>
+    /// <summary>Returns the path of an encrypted value in a file that has lost its 'sops' section; null if there is none.</summary>
     public static string? FindOrphanedCiphertext(string text) =>
         SopsFile.HasCiphertext(text) && !SopsFile.IsEncrypted(text)
             ? ListValues(text).FirstOrDefault(value => SopsFile.IsCiphertext(value.Node)).Path
             : null;
 
-    /// <summary>Judges a patch by the rule of all output: a value is secret unless it is known to be harmless.</summary>
+    /// <summary>
+    /// True if a patch may contain a secret. As in all of Slipway's output, a value counts as secret unless it is known to be harmless.
+    /// </summary>
     public static bool MayBeIn(string patch)
     {
         try
@@ -48,7 +52,7 @@ internal static partial class PlainSecrets
 
     public static bool IsSafelyEncrypted(string text) => SopsFile.IsEncrypted(text) && FindLeftBySops("", text) is null;
 
-    /// <summary>Warns of a file that went through SOPS under a rule that left its secrets plain; null for any other file.</summary>
+    /// <summary>Returns a warning if SOPS encrypted the file with a rule that left secrets in plain text; otherwise null.</summary>
     public static Diagnostic? FindLeftBySops(string file, string text)
     {
         if (!SopsFile.IsEncrypted(text))
@@ -97,7 +101,10 @@ internal static partial class PlainSecrets
         return HasKey(text) || (objects.Count > 0 ? objects.Exists(HasSecretData) : Login().IsMatch(text));
     }
 
-    /// <summary>Judges an object of Kubernetes. Many of their fields only name a Secret, so the name of a field tells nothing.</summary>
+    /// <summary>
+    /// True if a Kubernetes object has secret values under 'data' or 'stringData'. Field names are no guide here, because many fields only
+    /// reference a Secret.
+    /// </summary>
     private static bool HasSecretData(YamlNode manifest) =>
         ListValues(manifest, "")
             .Any(value =>
@@ -120,7 +127,9 @@ internal static partial class PlainSecrets
             _ => [],
         };
 
-    /// <summary>Matches PEM, PEM in base64 at each of its three offsets, a key of age, a Solana keypair, and a token of Talos.</summary>
+    /// <summary>
+    /// Matches a PEM private key, also in base64 at each of the three alignments, an age key, a Solana keypair and a Talos token.
+    /// </summary>
     [GeneratedRegex(
         @"PRIVATE KEY-----(\s|\\n)+[A-Za-z0-9+/]{40}|UFJJVkFURSBLRVkt|BSSVZBVEUgS0VZLS|QUklWQVRFIEtFWS0|AGE-SECRET-KEY-[A-Z0-9-]{50}"
             + @"|\[\s*([0-9]{1,3}\s*,\s*){63}[0-9]{1,3}\s*\]|\n +token: ""?(?!abcdef)[a-z0-9]{6}\.[a-z0-9]{16}\b",

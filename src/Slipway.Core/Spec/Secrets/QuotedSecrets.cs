@@ -7,8 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>
-/// An error about a config or chart values may quote them. Masks in a response everything that <see cref="ConfigRedactor"/> masks in the
-/// text that was sent: whole values, their lines, and their words that resemble tokens.
+/// Masks secrets in an error that quotes a machine config or Helm values. It masks everything that <see cref="ConfigRedactor"/> masks in
+/// the original text: whole values, their lines, and their words that resemble tokens.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class QuotedSecrets
@@ -21,7 +21,7 @@ public sealed partial class QuotedSecrets
     private QuotedSecrets(Func<IEnumerable<(YamlNode Root, ShownField Field)>> documents) =>
         _secrets = new(() => FindSecrets([.. documents()]));
 
-    /// <param name="config">Documents of a machine config. It is read when there is something to mask.</param>
+    /// <param name="config">The documents of a machine config. They are parsed only when there is something to mask.</param>
     public static QuotedSecrets InConfig(Sensitive config) =>
         new(() =>
             MachineConfigText

@@ -8,12 +8,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>
-/// Turns fields into the parts of a bundle and collects what is wrong. A finding says where and what was expected, and
-/// never what was found: a mistyped secret is still a secret.
+/// Reads the fields of a secrets bundle and collects findings. A finding gives the location and the expected form, but never the value,
+/// because a mistyped secret is still a secret.
 /// </summary>
 internal sealed partial class SecretFieldReader(string file, ICollection<Diagnostic> findings)
 {
-    /// <summary>Null, with findings, unless every part is there and sound.</summary>
+    /// <summary>Returns the bundle, or adds findings and returns null if any part is missing or invalid.</summary>
     /// <param name="find">Finds a part by the path that it has in secrets.yaml.</param>
     public SecretsBundle? Read(Func<string, SecretField> find)
     {
@@ -21,7 +21,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         var clusterId = Bytes32(find("cluster.id"));
         var clusterSecret = Bytes32(find("cluster.secret"));
         var bootstrapToken = Token(find("secrets.bootstraptoken"));
-        // One of the two is enough. Clusters from before Talos 1.2 use AES-CBC.
+        // Either encryption secret is sufficient. Clusters from before Talos 1.2 use AES-CBC.
         var current = find("secrets.secretboxencryptionsecret");
         var old = find("secrets.aescbcencryptionsecret");
         var secretbox = current.Node is null && old.Node is not null ? null : Bytes32(current);
@@ -56,7 +56,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
     public void Error(YamlNode? at, string path, string message, string? expected = null, string? hint = null) =>
         findings.Add(Diagnostic.At(file, at, path, message, expected, hint));
 
-    /// <summary>Null, with a finding, unless it is a private key.</summary>
+    /// <summary>Returns the private key, or adds a finding and returns null.</summary>
     public Sensitive? Key(SecretField field) => Pem(field, "PRIVATE KEY") is { } key ? new Sensitive(key) : null;
 
     private PemPair? Pair(Func<string, SecretField> find, string path)
@@ -98,7 +98,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         Checked(field, "six letters or digits, a dot, and sixteen letters or digits", "the value is not a token", TokenPattern().IsMatch);
 
     private string? Bytes32(SecretField field) => Checked(field, "base64 of 32 bytes", "the value has the wrong format", text =>
-            // The cluster id is URL-safe up to Talos 1.13 and standard afterwards.
+            // The cluster id uses URL-safe base64 up to Talos 1.13, and standard base64 afterwards.
             Base64Text
                 .ToBytes(text.Replace('-', '+').Replace('_', '/'))
                 ?.Length == 32);
@@ -135,11 +135,11 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
     private static partial Regex TokenPattern();
 }
 
-/// <summary>Where one part of a bundle stands in a file, if it does.</summary>
-/// <param name="Node">Null when it is not there.</param>
-/// <param name="Path">Dotted, for findings.</param>
-/// <param name="Near">The nearest thing that is there: its position stands in for a missing node's.</param>
-/// <param name="IsEncoded">PEM as base64, as v1alpha1 and secrets.yaml have it, and not as plain text.</param>
+/// <summary>The location of one part of a secrets bundle in a file.</summary>
+/// <param name="Node">The value; null if it is missing.</param>
+/// <param name="Path">The dotted path, for findings.</param>
+/// <param name="Near">The nearest existing parent, whose position is reported if the value is missing.</param>
+/// <param name="IsEncoded">True if PEM is base64-encoded, as in v1alpha1 configs and secrets.yaml.</param>
 internal sealed record SecretField(YamlNode? Node, string Path, YamlNode? Near, bool IsEncoded = true)
 {
     public static SecretField At(YamlNode root, string path)

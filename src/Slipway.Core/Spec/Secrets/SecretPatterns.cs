@@ -5,14 +5,14 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Support;
 
 /// <summary>
-/// Masks whatever looks like a key, a token or a password, in text of any kind. Secrets that nobody knows beforehand, such as a pod's own,
-/// are found by their form. In doubt, a harmless identifier is masked too.
+/// Masks anything that looks like a key, token or password in arbitrary text. Matching by form also finds secrets that Slipway does not
+/// know, such as a pod's own. Harmless identifiers may be masked too.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SecretPatterns
 {
     /// <summary>
-    /// Tokens of Talos and kubeadm, and JSON web tokens. A log full of <c>eyJ-</c> would take hours with backtracking.
+    /// Matches Talos and kubeadm tokens, and JSON web tokens. With backtracking, a log full of <c>eyJ-</c> would take hours.
     /// </summary>
     private static readonly Regex s_token = new(
         "\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b|\\beyJ[\\w-]{8,}\\.[\\w-]{8,}\\.?[\\w-]*",
@@ -31,7 +31,9 @@ public static partial class SecretPatterns
         return Long().Replace(text, match => IsRandom(match.ValueSpan) ? Sensitive.Mask : match.Value);
     }
 
-    /// <summary>Keys often switch between digits, upper case and lower case. Words, paths and names rarely do.</summary>
+    /// <summary>
+    /// True if the text looks random. Keys often switch between digits, upper case and lower case, while words, paths and names rarely do.
+    /// </summary>
     private static bool IsRandom(ReadOnlySpan<char> text)
     {
         var kinds = CharacterKinds.None;
@@ -69,7 +71,7 @@ public static partial class SecretPatterns
             _ => CharacterKinds.None,
         };
 
-    /// <summary>PEM, also where each line has a time or a quote before it, and PEM in base64.</summary>
+    /// <summary>Matches a PEM private key, even if each line has a timestamp or quote before it, and base64-encoded PEM.</summary>
     [GeneratedRegex(
         // Stop at the next BEGIN line, or a log with many of them would take minutes.
         "-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY-----(?:(?!-----BEGIN )[\\s\\S]){0,16384}?"
@@ -80,11 +82,11 @@ public static partial class SecretPatterns
     )]
     private static partial Regex PrivateKey();
 
-    /// <summary>Solana's programs keep a keypair as a list of 64 numbers.</summary>
+    /// <summary>Matches a list of bytes. Solana's programs store a keypair as a list of 64 numbers.</summary>
     [GeneratedRegex("\\[\\s*(?:[0-9]{1,3}\\s*,\\s*){31,}[0-9]{1,3}\\s*\\]")]
     private static partial Regex Bytes();
 
-    /// <summary>A value whose name says what it is: in JSON, YAML, URLs, command lines and headers.</summary>
+    /// <summary>Matches a value whose name marks it as a secret, in JSON, YAML, URLs, command lines and headers.</summary>
     [GeneratedRegex(
         "((?:password|passwd|passphrase|secret|token|(?:api|private|access|certificate)[-_]?key|credentials?|authorization|bearer)"
             + "[\\w.-]{0,40}\\\\?[\"']?\\s{0,3}[:=]\\s{0,3}\\\\?[\"']?(?:Bearer |Basic )?"
@@ -94,7 +96,7 @@ public static partial class SecretPatterns
     )]
     private static partial Regex Named();
 
-    /// <summary>Passwords may hold anything, or be numbers; those in quotes go on to the closing one.</summary>
+    /// <summary>Matches a password, which may contain any characters or be a number. A quoted value extends to its closing quote.</summary>
     [GeneratedRegex(
         "((?:password|passwd|passphrase|secret|token)[\\w.-]{0,40}\\\\?[\"']?\\s{0,3}[:=]\\s{0,3})(\\\\?[\"'])(?:(?!\\2)[^\\n]){1,4000}"
             + "|(pass(?:word|wd|phrase)[\"']?\\s{0,3}[:=]\\s{0,3})(?![\"'\\\\{\\[])[^\\s]{4,}",
@@ -102,7 +104,7 @@ public static partial class SecretPatterns
     )]
     private static partial Regex Quoted();
 
-    /// <summary>Digests of images and names of containers are public.</summary>
+    /// <summary>Matches a long string that may be a key. Image digests and container ids are excluded, because they are public.</summary>
     [GeneratedRegex("(?<!sha256:|containerd://|[A-Za-z0-9+/_=-])[A-Za-z0-9+/_-]{32,}={0,2}")]
     private static partial Regex Long();
 

@@ -4,8 +4,8 @@ namespace Slipway.Core.Secrets;
 public sealed record PemPair(string Certificate, Sensitive? Key);
 
 /// <summary>
-/// Everything secret about one cluster, as <c>talosctl gen secrets</c> keeps it in secrets.yaml
-/// (Talos: pkg/machinery/config/generate/secrets). All later nodes must come from the same bundle.
+/// All secrets of one cluster, as <c>talosctl gen secrets</c> stores them in secrets.yaml (Talos: pkg/machinery/config/generate/secrets).
+/// Nodes that are added later must use the same bundle.
 /// </summary>
 public sealed record SecretsBundle
 {
@@ -21,7 +21,7 @@ public sealed record SecretsBundle
     /// <summary>Base64 of 32 random bytes, or null in bundles that have the older AESCBC secret.</summary>
     public Sensitive? SecretboxEncryptionSecret { get; init; }
 
-    /// <summary>Only in very old bundles.</summary>
+    /// <summary>The AES-CBC encryption secret, which only very old bundles have.</summary>
     public Sensitive? AescbcEncryptionSecret { get; init; }
 
     /// <summary><c>[a-z0-9]{6}.[a-z0-9]{16}</c>; machine.token in every config.</summary>

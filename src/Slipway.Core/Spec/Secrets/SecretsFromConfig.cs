@@ -3,14 +3,14 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>
-/// Rebuilds a bundle from the config of a control plane, which holds every CA key, as
-/// <c>talosctl gen secrets --from-controlplane-config</c> does (Talos generate/secrets/bundle.go, NewBundleFromConfig). Knows
-/// the single v1alpha1 document and the documents that Talos 1.14 spread it over.
+/// Rebuilds a secrets bundle from a control plane's config, which contains every CA key, as <c>talosctl gen secrets
+/// --from-controlplane-config</c> does (Talos generate/secrets/bundle.go, NewBundleFromConfig). Supports both the single v1alpha1 document
+/// and the separate documents of Talos 1.14.
 /// </summary>
 public static class SecretsFromConfig
 {
-    /// <summary>The bundle, or null with every finding. No finding quotes a value.</summary>
-    /// <param name="file">The name that findings carry.</param>
+    /// <summary>Returns the bundle, or null together with all findings. Findings never quote a value.</summary>
+    /// <param name="file">The file name to show in findings.</param>
     public static (SecretsBundle? Bundle, IReadOnlyList<Diagnostic> Findings) Read(string file, string config)
     {
         var findings = new List<Diagnostic>();
@@ -43,7 +43,7 @@ public static class SecretsFromConfig
         return (reader.Read(part => Locate(main, roots, part)), findings);
     }
 
-    /// <summary>The Talos CA's private key as PEM text; null where none can be read, as in a worker's config.</summary>
+    /// <summary>Returns the Talos CA's private key as PEM text; null if the config has none, as on a worker.</summary>
     public static Sensitive? TalosCaKey(string config)
     {
         var findings = new List<Diagnostic>();
@@ -55,7 +55,7 @@ public static class SecretsFromConfig
         return new SecretFieldReader("config", findings).Key(new SecretField(key, "machine.ca.key", main));
     }
 
-    /// <param name="part">Its path in secrets.yaml.</param>
+    /// <param name="part">The part's path in secrets.yaml.</param>
     private static SecretField Locate(YamlMappingNode main, List<YamlMappingNode> roots, string part)
     {
         return part switch
@@ -98,7 +98,7 @@ public static class SecretsFromConfig
                 return field;
             }
 
-            // The first key is the one that new values are written with (Kubernetes EncryptionConfiguration).
+            // Kubernetes encrypts new values with the first key (EncryptionConfiguration).
             var key = Items(SecretsYamlText.Find(document, "config.resources").Node)
                 .SelectMany(resource => Items(SecretsYamlText.Find(resource, "providers").Node))
                 .SelectMany(item => Items(SecretsYamlText.Find(item, $"{provider}.keys").Node))

@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>
-/// The secrets file of a cluster in the format of <c>talosctl gen secrets</c>, which both programs read: keys all in lower
-/// case, PEM as base64 (Talos pkg/machinery/config/generate/secrets/secrets.go).
+/// Reads and writes a cluster's secrets file in the format of <c>talosctl gen secrets</c>, with lower-case keys and base64-encoded PEM
+/// (Talos pkg/machinery/config/generate/secrets/secrets.go).
 /// </summary>
 public static partial class SecretsYaml
 {
@@ -38,8 +38,8 @@ public static partial class SecretsYaml
         "certs.os.key",
     ];
 
-    /// <summary>The bundle, or null with every finding. No finding quotes a value.</summary>
-    /// <param name="file">The name that findings carry.</param>
+    /// <summary>Returns the bundle, or null together with all findings. Findings never quote a value.</summary>
+    /// <param name="file">The file name to show in findings.</param>
     public static (SecretsBundle? Bundle, IReadOnlyList<Diagnostic> Findings) Read(string file, string text)
     {
         var findings = new List<Diagnostic>();
@@ -79,7 +79,7 @@ public static partial class SecretsYaml
         return (findings.Count == 0 ? bundle : null, findings);
     }
 
-    /// <summary>The text of the file, which is secret from its first to its last byte: mode 0600, never printed.</summary>
+    /// <summary>Returns the file's text. All of it is secret, so store it with mode 0600 and never print it.</summary>
     public static string Write(SecretsBundle bundle)
     {
         var text = new StringBuilder();
@@ -124,10 +124,10 @@ public static partial class SecretsYaml
         }
     }
 
-    /// <summary>As Talos and Kubernetes put PEM into one line of YAML.</summary>
+    /// <summary>Encodes PEM as base64, as Talos and Kubernetes store it in YAML.</summary>
     public static string Encode(string pem) => Convert.ToBase64String(Encoding.UTF8.GetBytes(pem));
 
-    /// <summary>A token of digits alone would come back as a number.</summary>
+    /// <summary>Quotes a value that does not begin with a letter, because YAML would read a token of only digits as a number.</summary>
     private static string Quoted(string value) => value.Length > 0 && char.IsAsciiLetter(value[0]) ? value : $"\"{value}\"";
 
     private static void FindUnknown(SecretFieldReader reader, YamlMappingNode mapping, string prefix)
@@ -138,7 +138,7 @@ public static partial class SecretsYaml
             var path = prefix.Length == 0 ? name : $"{prefix}.{name}";
             if (!s_known.Contains(path))
             {
-                // A value that slipped into the place of a key is not repeated.
+                // Quote the key only if it is a plain word, because a secret may have ended up in the key's position.
                 var told = PlainWord().IsMatch(name) ? $"unknown key '{name}'" : "unknown key";
                 reader.Error(
                     key,

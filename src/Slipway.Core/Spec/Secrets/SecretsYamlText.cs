@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Secrets;
 
-/// <summary>Loads YAML that holds secrets: a parser's messages may quote the text, so they are kept back.</summary>
+/// <summary>Loads YAML that contains secrets. The parser's messages are hidden, because they may quote the text.</summary>
 internal static class SecretsYamlText
 {
     public static IReadOnlyList<YamlNode> Load(string file, string text, ICollection<Diagnostic> findings)
@@ -31,7 +31,7 @@ internal static class SecretsYamlText
         return roots;
     }
 
-    /// <summary>The child under a dotted path, and the deepest thing on the way that is there.</summary>
+    /// <summary>Returns the node at a dotted path, if any, and the deepest existing node on that path.</summary>
     public static (YamlNode? Node, YamlNode Near) Find(YamlNode root, string path)
     {
         var near = root;

@@ -4,7 +4,7 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Holds the addresses, links and ports in a validator's arguments against its node's network.</summary>
+/// <summary>Checks the addresses, links and ports in a validator's arguments against its node's network.</summary>
 internal static class AddressFindings
 {
     public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
@@ -23,7 +23,7 @@ internal static class AddressFindings
             _ => null,
         };
 
-    /// <summary>Finds an address of one machine that both nodes of a pair would get.</summary>
+    /// <summary>Warns if both nodes of a pair would get the same address in an option that must name the node itself.</summary>
     public static PodFinding? CheckShared(FinalPod pod, AgaveOption option, FinalPod other) =>
         option.NamesMachine
         && other.Arguments.Find(option.Name) is { } same
@@ -37,8 +37,9 @@ internal static class AddressFindings
             : null;
 
     /// <summary>
-    /// At its start the client has an entrypoint call back each of its ports, and ends if one stays silent (Agave: bootstrap.rs,
-    /// verify_reachable_ports). A one-to-one NAT passes that check, and no spec shows a NAT, so this is advice.
+    /// Warns if a validator of a public cluster has only private IPv4 addresses. At startup the client asks an entrypoint to connect to
+    /// each of its ports, and exits if a port is unreachable (Agave: bootstrap.rs, verify_reachable_ports). The warning is only advice,
+    /// because a one-to-one NAT passes that check and the spec does not describe NATs.
     /// </summary>
     public static PodFinding? CheckPublicAddress(FinalPod pod)
     {
@@ -64,7 +65,7 @@ internal static class AddressFindings
             : null;
     }
 
-    /// <summary>Lists the values without their ports, except those that fit every machine.</summary>
+    /// <summary>Lists the hosts in an option's values, without ports. Skips loopback and wildcard addresses.</summary>
     private static IEnumerable<string> ListHosts(FinalPod pod, AgaveOption option) =>
         option
             .Values.Where(value => !pod.IsLate(value))
@@ -89,7 +90,7 @@ internal static class AddressFindings
             return Warning(option, $"{host} is the address of {owner.Name}", "the node's own address");
         }
 
-        // An announced address may be that of a NAT.
+        // Only a bind address must be on a link. An advertised address may belong to a NAT.
         return option.Name == "--bind-address" && !network.UsesDhcp
             ? Warning(option, $"{host} is on no link of the node, and Agave ends if it cannot bind it", "the node's own address")
             : null;

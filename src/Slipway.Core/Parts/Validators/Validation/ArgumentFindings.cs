@@ -5,7 +5,7 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds arguments of the operator with which Agave would not start, or which contradict the spec.</summary>
+/// <summary>Finds operator-supplied arguments that would prevent Agave from starting, or that contradict the spec.</summary>
 internal sealed class ArgumentFindings(FinalPod pod)
 {
     private const string FullInterval = "--full-snapshot-interval-slots";
@@ -103,7 +103,10 @@ internal sealed class ArgumentFindings(FinalPod pod)
         return needsOlderName ? Error(option, $"is unknown to Agave {_request.Version}", nameInRelease) : null;
     }
 
-    /// <summary>An unknown build may have kept the option, as Jito's has kept --gossip-host.</summary>
+    /// <summary>
+    /// Reports an option that Agave has removed. An unknown build gets at most a warning, because it may have kept the option, as Jito's
+    /// build has kept --gossip-host.
+    /// </summary>
     private PodFinding? DescribeRemoved(AgaveOption option, ReleaseLine release)
     {
         var expected = option.IsAboutXdp ? option.Name : "a command line without it";
@@ -116,7 +119,10 @@ internal sealed class ArgumentFindings(FinalPod pod)
         return _request.NamedBuild is null ? Warning(option, message, expected, BuildFindings.SuggestBuildKey(pod)) : null;
     }
 
-    /// <summary>The defaults are those of Agave's changelog. Without incremental snapshots there is only one interval.</summary>
+    /// <summary>
+    /// Checks that the full snapshot interval is longer than the incremental interval, unless incremental snapshots are off. The default
+    /// intervals come from Agave's changelog.
+    /// </summary>
     private PodFinding? CheckInterval(AgaveOption option)
     {
         if (

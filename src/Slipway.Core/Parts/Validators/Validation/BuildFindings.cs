@@ -16,7 +16,7 @@ internal static class BuildFindings
         return Accepts(pod, option) || (mayBeGuessedWrongly && ClientBuild.AllOptions.ContainsKey(option.Name));
     }
 
-    /// <summary>True if the pod's build has the option, or is unknown and may have it like one of the known builds.</summary>
+    /// <summary>True if the pod's build has the option. An unknown build is assumed to have the options of all known builds.</summary>
     private static bool Accepts(FinalPod pod, AgaveOption option)
     {
         var build = pod.Request.Build;
@@ -24,7 +24,7 @@ internal static class BuildFindings
         return options.ContainsKey(option.Name);
     }
 
-    /// <summary>Tells whether an option has one of Jito's keys or hosts for this cluster.</summary>
+    /// <summary>True if the option's value is one of Jito's keys or hosts for this cluster.</summary>
     public static bool BelongsTo(AgaveOption option, PublicCluster cluster) =>
         ListKeys(cluster).Contains((option.Name, option.Value))
         || (option.Value.Contains(".jito.wtf", StringComparison.Ordinal) && option.Value.Split('.', '/').Contains(cluster.Name));
@@ -113,7 +113,7 @@ internal static class BuildFindings
         }
     }
 
-    /// <summary>Warns of an image whose name suggests that it has no build of Agave.</summary>
+    /// <summary>Warns if the image's name suggests Firedancer instead of a build of Agave.</summary>
     public static IEnumerable<PodFinding> CheckImage(FinalPod pod)
     {
         var name = pod.Request.Image.Split('/')[^1];
@@ -123,7 +123,9 @@ internal static class BuildFindings
         }
     }
 
-    /// <summary>Leaves out Jito's keys if Slipway will add them as soon as the commission is there.</summary>
+    /// <summary>
+    /// Lists the required options that the pod lacks. Skips Jito's keys if Slipway will add them once the commission is set.
+    /// </summary>
     private static List<string> FindMissing(FinalPod pod, IEnumerable<string> required)
     {
         var addsKeys = pod.Request.NamedBuild != ClientBuild.Other;
@@ -137,7 +139,10 @@ internal static class BuildFindings
             ? "Slipway guesses the build from the image's name; to name it, set the validator's 'build' to agave, jito, harmonic or other"
             : null;
 
-    /// <summary>Older start scripts have keys that Jito has since replaced. Another key may also be meant, so this is advice.</summary>
+    /// <summary>
+    /// Warns of a tip key that differs from the key Jito publishes, as in older start scripts. The warning is only advice, because the
+    /// operator may have chosen another key on purpose.
+    /// </summary>
     private static PodFinding? CheckTipKey(FinalPod pod, AgaveOption option)
     {
         var published = ListKeys(pod.Validator?.Cluster).FirstOrDefault(key => key.Option == option.Name).Key;
@@ -175,7 +180,9 @@ internal static class BuildFindings
             "HOST:PORT, with IPv4"
         );
 
-    /// <summary>Warns of an endpoint that the client cannot use. It may start and vote all the same.</summary>
+    /// <summary>
+    /// Reports an endpoint that the client cannot use. This is only a warning, because the client may still start and vote.
+    /// </summary>
     private static PodFinding? CheckEndpoint(FinalPod pod, AgaveOption option, Func<string, bool> isValid, string expected) =>
         CheckValues(pod, option, isValid, expected, Severity.Warning);
 

@@ -3,7 +3,7 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Decodes the keys, hashes and slots in a validator's arguments, such as those for a restart of the Solana cluster.</summary>
+/// <summary>Validates the keys, hashes and slots in a validator's arguments, such as those for a restart of the Solana cluster.</summary>
 internal static class ChainValueFindings
 {
     public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
@@ -24,7 +24,10 @@ internal static class ChainValueFindings
             _ => null,
         };
 
-    /// <summary>Checks a public key or the path of a keypair. The image may have a file that is in no volume.</summary>
+    /// <summary>
+    /// Checks a value that is a public key or the path of a keypair. A path outside the pod's volumes is only a warning, because the image
+    /// may contain the file.
+    /// </summary>
     public static PodFinding? CheckKeyOrFile(FinalPod pod, AgaveOption option) =>
         pod.FindMount(option.Value) is null ? CheckKeys(pod, option, option.NamesFile ? Severity.Warning : Severity.Error) : null;
 
@@ -54,7 +57,7 @@ internal static class ChainValueFindings
             return null;
         }
 
-        // A URL may hold a password, and a long key may be a private one.
+        // Hide possible secrets: a URL may contain a password, and a long value may be a private key.
         var isShown = wrong.Length <= 50 && !wrong.Contains('/', StringComparison.Ordinal);
         var message = isShown ? $"is '{wrong}', which the client cannot use" : "has a value that the client cannot use";
         return Error(option, message, expected) with { Severity = severity };
@@ -66,7 +69,10 @@ internal static class ChainValueFindings
     private static PodFinding? CheckSlot(FinalPod pod, AgaveOption option) =>
         CheckNumber(pod, option, ulong.MaxValue, "a slot, in digits alone");
 
-    /// <summary>Only both options skip the search for a peer's RPC, which ends the client after 5 minutes (Agave: rpc_bootstrap).</summary>
+    /// <summary>
+    /// Warns of --no-snapshot-fetch without --no-genesis-fetch. Unless both are set, the client searches for a peer's RPC, and exits if it
+    /// finds none in 5 minutes (Agave: rpc_bootstrap).
+    /// </summary>
     private static PodFinding? CheckFetch(FinalPod pod, AgaveOption option) =>
         pod.Has("--no-snapshot-fetch") && !pod.Has("--no-genesis-fetch")
             ? Warning(

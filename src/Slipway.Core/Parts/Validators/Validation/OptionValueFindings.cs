@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds numbers and words that Agave refuses as an option's value (Agave 4.3: validator/src/commands/run).</summary>
+/// <summary>Finds option values that Agave rejects, such as a number out of range (Agave 4.3: validator/src/commands/run).</summary>
 internal static class OptionValueFindings
 {
     public const ulong MinBlockstoreSize = 100_000_000;
@@ -11,7 +11,7 @@ internal static class OptionValueFindings
     {
         return option.Name switch
         {
-            // A missing value and a variable that nothing sets have their own findings.
+            // Other checks report a missing value and an unset variable.
             _ when !option.IsKnown || option.Values.Count == 0 || option.Value.Contains('$', StringComparison.Ordinal) => null,
             AgaveOption.BlockstoreSize => CheckNumber(MinBlockstoreSize),
             AgaveOption.LedgerSize => CheckNumber(50_000_000),
@@ -72,7 +72,7 @@ internal static class OptionValueFindings
                 most == ulong.MaxValue ? $"{least} or more, in digits alone{more}" : $"{least} to {most}{more}"
             );
 
-        // These are the words of 3.0 to 4.3. Another release may know more, and must stay usable.
+        // The allowed values are those of Agave 3.0 to 4.3. Other releases may accept more, so they only get a warning.
         PodFinding? CheckWord(params string[] words) =>
             ChainValueFindings.CheckValues(
                 pod,

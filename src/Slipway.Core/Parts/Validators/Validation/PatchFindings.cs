@@ -4,7 +4,7 @@ using static Slipway.Core.Validators.PodResources;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Checks a validator's patch: first its form, and then the pod that it makes.</summary>
+/// <summary>Checks a validator's patch: first its structure, then the patched pod.</summary>
 internal static class PatchFindings
 {
     private static readonly string[] s_reservedContainerFields = ["command", "args", "image"];
@@ -156,7 +156,9 @@ internal static class PatchFindings
         }
     }
 
-    /// <summary>Says where <see cref="ExclusiveCpus"/> has overruled the patch, or could not.</summary>
+    /// <summary>
+    /// Warns where <see cref="ExclusiveCpus"/> has overridden the patch's resources, or could not preserve the exclusive CPUs.
+    /// </summary>
     private static IEnumerable<PodFinding> CheckOverruled(FinalPod pod, JsonNode? patch)
     {
         const string Expected = "limits for cpu and memory, no other requests, and whole CPUs for the validator";
@@ -194,7 +196,7 @@ internal static class PatchFindings
         }
     }
 
-    /// <summary>Warns of CPU requests that the node cannot satisfy. Only a plan also counts the node's other pods.</summary>
+    /// <summary>Warns of CPU requests that the node cannot satisfy. The node's other pods are ignored here; a plan counts them.</summary>
     private static IEnumerable<PodFinding> CheckCpuCapacity(FinalPod pod)
     {
         var cpus = pod.Node.Layout!.Cpus!;
@@ -216,7 +218,7 @@ internal static class PatchFindings
 
         foreach (var (path, container) in ListContainers(pod.Content))
         {
-            // Kubelet counts an init container's whole CPUs as taken when it comes to the validator.
+            // When the kubelet admits the validator's container, it still counts an init container's exclusive CPUs as allocated.
             var count = Parse(ExclusiveCpus.FindLimit(container, Cpu));
             var crowdsOut =
                 pod.Content.FieldItems("initContainers").Contains(container) && count % 1 == 0 && count + pod.OwnCpus > cpus.Workload.Count;

@@ -19,7 +19,10 @@ internal static class PathFindings
             _ => null,
         };
 
-    /// <summary>Accounts and snapshots each create a subfolder 'snapshots'. By default, both are stored with the ledger.</summary>
+    /// <summary>
+    /// Reports an error if accounts and snapshots share a directory, because each creates a subdirectory named 'snapshots'. By default,
+    /// both are stored with the ledger.
+    /// </summary>
     public static PodFinding? CheckSharedFolder(FinalPod pod)
     {
         var all = AgaveOption.Parse(pod.CommandLine).ToLookup(option => option.Name);
@@ -56,7 +59,7 @@ internal static class PathFindings
             )
             : null;
 
-        // The ledger has the holder's record, which Slipway reads from the node's own disks while the pod is down.
+        // The ledger must be on a data disk: it contains the holder record, which Slipway reads from the node while the pod is down.
         bool Fits(string path) => disks.Exists(disk => PodJson.IsBelow(path, disk)) || (option.Name != "--ledger" && pod.IsWritable(path));
     }
 
@@ -86,7 +89,10 @@ internal static class PathFindings
             )
             : null;
 
-    /// <summary>Only the config names the plugin's library, which usually lies beside it (Talos: UserMountSpec.Secure).</summary>
+    /// <summary>
+    /// Warns of a plugin config on a data disk, which Talos 1.14 and later mount noexec (Talos: UserMountSpec.Secure). The library's path
+    /// appears only inside the config, but the library is usually in the same directory.
+    /// </summary>
     private static PodFinding? CheckPlugin(FinalPod pod, AgaveOption option) =>
         pod.Spec.TalosOf(pod.Node).IsAtLeast(1, 14) && option.Values.FirstOrDefault(pod.IsOnDataDisk) is { } path
             ? Warning(

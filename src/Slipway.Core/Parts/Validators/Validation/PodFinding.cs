@@ -1,15 +1,15 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>This is a finding about a <see cref="FinalPod"/>. It names its cause, from which the caller finds the user's line.</summary>
+/// <summary>A finding about a <see cref="FinalPod"/>. The caller uses its option or key to locate the line in the spec.</summary>
 internal sealed record PodFinding(Severity Severity, string Message, string? Expected, string? Hint)
 {
-    /// <summary>The message continues this option's name. Null when <see cref="Key"/> is the cause.</summary>
+    /// <summary>The option that causes the finding; its name is prefixed to the message. Null if <see cref="Key"/> is the cause.</summary>
     public AgaveOption? Option { get; private init; }
 
-    /// <summary>This is a path below the validator, such as <c>patch.spec.volumes</c>.</summary>
+    /// <summary>The spec key that causes the finding, relative to the validator, such as <c>patch.spec.volumes</c>.</summary>
     public string Key { get; private init; } = "";
 
-    /// <summary>True when <see cref="Key"/> starts at the top of the spec.</summary>
+    /// <summary>True if <see cref="Key"/> is relative to the root of the spec instead of the validator.</summary>
     public bool IsOfCluster { get; init; }
 
     /// <inheritdoc cref="Diagnostic.IsAdvice"/>

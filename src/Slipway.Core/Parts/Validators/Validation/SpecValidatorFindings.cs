@@ -2,10 +2,10 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Judges the final pods of the spec's validators, and reports each finding once, at the line that causes it.</summary>
+/// <summary>Checks the final pods of the spec's validators, and reports each finding once, at the line that causes it.</summary>
 internal static class SpecValidatorFindings
 {
-    /// <param name="file">The name of cluster.yaml in findings.</param>
+    /// <param name="file">The file name that findings show for cluster.yaml.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
         spec.Validators.SelectMany(validator => Check(spec, validator, file)).Distinct();
 
@@ -28,12 +28,12 @@ internal static class SpecValidatorFindings
             select first.Finding with
             {
                 Nodes = needsName ? first.Node : null,
-                // No pod can be built with a patch of the wrong form.
+                // A malformed patch makes the whole spec unusable, because no pod can be built from it.
                 Stops = first.Finding.Severity == Severity.Error && ofForm.Count == 0 ? FaultScope.Validator(validator.Name) : null,
             };
     }
 
-    /// <summary>Lists the findings of one pod. An option gets only its worst.</summary>
+    /// <summary>Lists the findings of one pod, keeping only the most severe finding for each option.</summary>
     private static IEnumerable<PodFinding> CheckPod(FinalPod pod, ValidatorSpec validator, FinalPod? other)
     {
         var options = pod.Arguments.Given;
@@ -103,7 +103,7 @@ internal static class SpecValidatorFindings
             );
         }
 
-        // A validator without CPUs of its own has another warning.
+        // A validator without exclusive CPUs gets a different warning.
         if (cluster?.Name is "mainnet" or "testnet" && pod.OwnCpus is > 0 and < ValidatorHardware.MinThreads)
         {
             var expected = $"{ValidatorHardware.MinThreads} CPUs or more";
@@ -141,7 +141,7 @@ internal static class SpecValidatorFindings
             const string Expected = "its value under variables, or in a Secret of variablesFrom";
             if (argument.UnsetVariable is "HOME" or "PWD" && PathFindings.Check(pod, option) is { Severity: Severity.Error } ofPath)
             {
-                // The folder is one of another machine, so its value would only lead to this finding.
+                // The variable refers to a directory on another machine. Setting it would only lead to the path error, so report that.
                 yield return ofPath;
                 continue;
             }
@@ -198,7 +198,9 @@ internal static class SpecValidatorFindings
         return null;
     }
 
-    /// <summary>Finds peers of another cluster. A list that has no others gets one error, at its first entry.</summary>
+    /// <summary>
+    /// Finds peers that belong to another Solana cluster. If all known validators do, one error is reported at the first entry.
+    /// </summary>
     private static PodFinding? CheckPeers(FinalPod pod, AgaveOption option)
     {
         if (

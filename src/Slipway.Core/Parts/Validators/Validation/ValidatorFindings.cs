@@ -3,7 +3,7 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds what a node's part of the spec lacks for a validator.</summary>
+/// <summary>Checks whether a node's settings in the spec allow it to run a validator.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorFindings
 {
@@ -11,8 +11,8 @@ public static class ValidatorFindings
 
     internal const string FiredancerHint = "docs/reference/validators.md#firedancer explains what a pod of your own needs for it";
 
-    /// <summary>The findings about the node, and when it can run a validator, those about the request.</summary>
-    /// <param name="file">The name of cluster.yaml in findings.</param>
+    /// <summary>Returns the findings about the node and, if the node can run a validator, the findings about the request.</summary>
+    /// <param name="file">The file name that findings show for cluster.yaml.</param>
     public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, NodeSpec node, ValidatorRequest request, string file) =>
         [
             .. Check(FinalPod.Build(spec, node, request))
@@ -20,11 +20,11 @@ public static class ValidatorFindings
                 .Distinct(),
         ];
 
-    /// <param name="file">The name of cluster.yaml in findings.</param>
+    /// <param name="file">The file name that findings show for cluster.yaml.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, NodeSpec node, string file) =>
         CheckNode(spec, node, PolicySpec.MinGossipPorts).Select(finding => finding.ToDiagnostic(file));
 
-    /// <summary>Runs the checks that hold for every pod, in the spec or outside it.</summary>
+    /// <summary>Runs the checks that apply to every validator pod, whether or not the spec declares the validator.</summary>
     internal static IReadOnlyList<PodFinding> Check(FinalPod pod)
     {
         var ofNode = CheckNode(pod.Spec, pod.Node, pod.Request.LeastPorts).ToList();

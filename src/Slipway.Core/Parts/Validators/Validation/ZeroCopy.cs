@@ -4,18 +4,21 @@ using Slipway.Core.Doctor;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// For zero copy Agave attaches an XDP program to a NIC's driver, and does not start if that fails (xdp/src/transmitter.rs). This class
-/// finds the causes that a spec shows. The check link.xdp adds those of the machine's driver.
+/// Finds settings in the spec that prevent XDP zero copy. For zero copy, Agave attaches an XDP program to the NIC's driver, and does not
+/// start if that fails (xdp/src/transmitter.rs). The link.xdp check covers the causes that depend on the machine's driver.
 /// </summary>
 internal static class ZeroCopy
 {
-    /// <summary>Without --xdp-interface, Agave takes the link of the default route. Returns null when only the machine knows it.</summary>
+    /// <summary>
+    /// Finds the link that Agave uses for XDP: --xdp-interface, or else the link of the default route. Returns null if the spec does not
+    /// determine the link.
+    /// </summary>
     public static string? FindLink(NodeNetwork network, IEnumerable<AgaveOption> options) =>
         options.FirstOrDefault(option => option.Name == "--xdp-interface")?.Value
         ?? network.Links.FirstOrDefault(link => link.Routes.Any(route => route.IsDefault))?.Name
         ?? network.Links.FirstOrDefault(link => link.Dhcp4)?.Name;
 
-    /// <summary>An option gets one finding, so this one has all causes.</summary>
+    /// <summary>Combines all obstacles into one warning, because only one finding is reported for each option.</summary>
     public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
         FindObstacles(pod).ToList() is [_, ..] all
             ? PodFinding.Warning(

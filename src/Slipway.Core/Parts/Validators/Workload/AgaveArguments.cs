@@ -1,8 +1,8 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The command line of a validator: Slipway's options, less those that the operator's replace or exclude, then the operator's. Agave ends
-/// when it gets an option twice. <see cref="ArgumentFindings"/> refuses what cannot work.
+/// Builds a validator's command line: Slipway's default options, followed by the operator's. Defaults that the operator's options replace
+/// or exclude are omitted, because Agave exits on a duplicate option. <see cref="ArgumentFindings"/> rejects invalid arguments.
 /// </summary>
 internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
 {
@@ -38,19 +38,22 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         }
     }
 
-    /// <summary>CPUs that the operator gave to PoH or XDP; the other of the two must not get them.</summary>
+    /// <summary>The CPUs that the operator assigned to PoH or XDP. PoH and XDP must not share a CPU.</summary>
     public CpuSet TakenCpus => CpusOf(AgaveOption.XdpCpus).Union(request.PinsPohByCpuId ? CpusOf(AgaveOption.PohCpu) : CpuSet.Empty);
 
     /// <summary>
-    /// Whether strangers stay away from an RPC on all addresses. Cilium's policies alone are not enough: 'slipway policy audit' ends them
-    /// at once, and a node has none for a while after it boots.
+    /// True if an RPC that listens on all addresses is protected from unknown senders. This requires the Talos firewall as well as Cilium's
+    /// policies, because 'slipway policy audit' stops enforcement at once, and a node has no policies for a while after it boots.
     /// </summary>
     public bool IsRpcGuarded => spec.Policies is { Enabled: true, Audit: false } && TalosFirewall.IsOn(spec, node);
 
     public bool IsRpcOnLoopback =>
         Find(AgaveOption.RpcAddress) is { } given ? given.Value == Loopback : !IsRpcGuarded && Find(AgaveOption.PublicRpc) is null;
 
-    /// <summary>The policies close these TCP ports to strangers, or the client takes them: its websocket has the RPC's port + 1.</summary>
+    /// <summary>
+    /// The TCP ports reserved for the RPC: the range that the network policies close to unknown senders, and the client's websocket port,
+    /// which is the RPC port + 1.
+    /// </summary>
     public PortRange RpcPorts => spec.Policies.Rpc with { Last = Math.Max(spec.Policies.Rpc.Last, spec.Policies.Rpc.First + 1) };
 
     /// <summary>Gossip listens on TCP too, so it avoids <see cref="RpcPorts"/>.</summary>
@@ -84,7 +87,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         yield return $"--rpc-port={policies.Rpc.First}";
         if (Find(AgaveOption.PublicRpc) is null)
         {
-            // It also binds the RPC to loopback, unless an address is given.
+            // This option also binds the RPC to loopback, unless a bind address is given.
             yield return "--private-rpc";
         }
 
@@ -112,7 +115,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         }
         else if (request.HasXdpByDefault && !Given.Any(option => option.IsAboutXdp))
         {
-            // Without the capabilities for XDP it would not start.
+            // XDP is on by default in this version, and Agave would not start without the Linux capabilities for it.
             yield return AgaveOption.NoXdp;
         }
 

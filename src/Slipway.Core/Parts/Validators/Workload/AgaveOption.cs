@@ -1,7 +1,7 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>One option on the command line of agave-validator (Agave: validator/src/cli.rs and commands/run/args.rs).</summary>
-/// <param name="Name">Its long name in Agave 4.2, however it was written. Empty for words that belong to no option.</param>
+/// <param name="Name">The long name in Agave 4.2, whichever alias was used. Empty for arguments that belong to no option.</param>
 /// <param name="Written">The name as it was written.</param>
 internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<string> Values)
 {
@@ -16,7 +16,9 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     public const string LedgerSize = "--limit-ledger-size";
     public const string BlockstoreSize = "--limit-blockstore-size";
 
-    /// <summary>Options that Agave renamed: the present name, the former one, and the minor release of 4 that brought the new.</summary>
+    /// <summary>
+    /// Options that Agave renamed: the current name, the previous name, and the minor version of Agave 4 that renamed it.
+    /// </summary>
     private static readonly (string Name, string Former, int Since)[] s_renamed =
     [
         (PohCpu, "--experimental-poh-pinned-cpu-core", 2),
@@ -43,7 +45,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         ["--tvu-host-addr"] = "--public-tvu-address",
     };
 
-    /// <summary>Plain Agave lacks the last two.</summary>
+    /// <summary>Options that may be given more than once. The last two exist only in forks of Agave.</summary>
     private static readonly HashSet<string> s_repeatable =
     [
         "--account-index",
@@ -68,7 +70,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         "--shred-retransmit-receiver-address",
     ];
 
-    /// <summary>Options without a value, beside those that begin with --no- or --skip-.</summary>
+    /// <summary>Options without a value, in addition to those that begin with --no- or --skip-.</summary>
     private static readonly HashSet<string> s_switches =
     [
         "--accounts-db-verify-refcounts",
@@ -98,7 +100,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     /// <summary>Every option of Agave 4.2, and those that came later.</summary>
     public static IReadOnlySet<string> Names { get; } = AgaveOptionHistory.Present.Union(AgaveOptionHistory.Added.Keys).ToHashSet();
 
-    /// <summary>Pairs that Agave's parser refuses.</summary>
+    /// <summary>Pairs of options that Agave's parser rejects when both are given.</summary>
     public static IReadOnlyList<(string Name, string Other)> Conflicts { get; } =
     [
         (BlockstoreSize, LedgerSize),
@@ -114,7 +116,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         ("--no-snapshots", "--snapshot-interval-slots"),
     ];
 
-    /// <summary>Options that Agave's parser takes only with another.</summary>
+    /// <summary>Options that Agave's parser accepts only together with another option.</summary>
     public static IReadOnlyList<(string Name, string Other)> Requirements { get; } =
     [
         ("--authorized-voter", "--vote-account"),
@@ -129,10 +131,10 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         ("--wait-for-supermajority", "--expected-shred-version"),
     ];
 
-    /// <summary>This is the index of its first word among the arguments.</summary>
+    /// <summary>The index of the option's first word in the argument list.</summary>
     public int Position { get; private init; }
 
-    /// <summary>The first value; empty without one.</summary>
+    /// <summary>The first value, or an empty string if the option has none.</summary>
     public string Value => Values.Count > 0 ? Values[0] : "";
 
     public bool MayRepeat => s_repeatable.Contains(Name);
@@ -142,16 +144,16 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         || Name.StartsWith("--no-", StringComparison.Ordinal)
         || Name.StartsWith("--skip-", StringComparison.Ordinal);
 
-    /// <summary>False also for the options of other builds, such as Jito's.</summary>
+    /// <summary>True if Agave has this option. False for the options of other builds, such as Jito's.</summary>
     public bool IsKnown => Names.Contains(Name);
 
-    /// <summary>The two that limit the ledger have a default.</summary>
+    /// <summary>True if the option requires a value. The two ledger size options do not, because they have a default.</summary>
     public bool NeedsValue => IsKnown && !IsSwitch && Name is not (LedgerSize or BlockstoreSize);
 
     public bool NamesPeers =>
         Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist" or "--votor-peer-overrides";
 
-    /// <summary>Its value is a folder or a file that the client fills.</summary>
+    /// <summary>True if the value is a directory or file that the client writes to.</summary>
     public bool NamesDataPath =>
         Name switch
         {
@@ -162,10 +164,10 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
             _ => false,
         };
 
-    /// <summary>Its value is a path, where a public key could stand too.</summary>
+    /// <summary>True if the value looks like a path rather than a public key.</summary>
     public bool NamesFile => Value.AsSpan().ContainsAny('/', '.');
 
-    /// <summary>Its value is an address of the machine that the client runs on.</summary>
+    /// <summary>True if the value is an address of the machine that the client runs on.</summary>
     public bool NamesMachine =>
         Name is "--bind-address" or "--gossip-host" or "--advertised-ip" || Name.StartsWith("--public-", StringComparison.Ordinal);
 

@@ -2,10 +2,10 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Which release of Agave has which option: the parser of 4.2, and the changes that its CHANGELOG.md names up to 5.0.</summary>
+/// <summary>Records which Agave release has which option, based on the parser of 4.2 and on Agave's CHANGELOG.md up to 5.0.</summary>
 internal static class AgaveOptionHistory
 {
-    /// <summary>The options of 4.2, without their other spellings.</summary>
+    /// <summary>The options of Agave 4.2, without aliases.</summary>
     public static IReadOnlyList<string> Present { get; } =
         Split(
             """
@@ -60,7 +60,7 @@ internal static class AgaveOptionHistory
             (new(4, 5), "no-xdp-zero-copy")
         );
 
-    /// <summary>The first release that refuses an option, by its spelling.</summary>
+    /// <summary>The first release that rejects an option. Aliases have their own entries.</summary>
     public static IReadOnlyDictionary<string, ReleaseLine> Removed { get; } =
         ByOption(
             (

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>These are the folders that 'validator empty' empties, as the arguments in a StatefulSet name them.</summary>
-/// <param name="Emptied">The ledger's folder comes first.</param>
-/// <param name="Kept">The paths in them that other arguments name, such as a key or a plugin's config.</param>
+/// <summary>The directories that 'validator empty' clears, read from the arguments in the validator's StatefulSet.</summary>
+/// <param name="Emptied">The directories to clear, with the ledger first.</param>
+/// <param name="Kept">Paths inside those directories that other arguments refer to, such as a key or a plugin's config.</param>
 internal sealed record DataFolders(IReadOnlyList<string> Emptied, IReadOnlyList<string> Kept)
 {
     public const string ScriptName = "slipway-empty";
@@ -18,7 +18,7 @@ internal sealed record DataFolders(IReadOnlyList<string> Emptied, IReadOnlyList<
         "--incremental-snapshot-archive-path",
     ];
 
-    /// <returns>Null when a folder is not certain to lie on a data disk, or a path in one depends on a variable.</returns>
+    /// <returns>Null if a directory might not be on a data disk, or if a path inside it depends on a variable.</returns>
     public static DataFolders? Find(SetView set)
     {
         var pod = set.Template.Spec;
@@ -26,7 +26,7 @@ internal sealed record DataFolders(IReadOnlyList<string> Emptied, IReadOnlyList<
             from option in PodJson.ReadOptions(pod)
             from value in option.Values
             from path in option.Name == "--accounts" ? value.Split(',') : [value]
-            // An emptyDir has gone with the pod.
+            // An emptyDir needs no clearing, because it is deleted with the pod.
             where PodJson.FindVolume(pod, Normalize(path)).Field("emptyDir") is null
             select (option.Name, Path: Normalize(path))
         ).ToLookup(one => one.Name, one => one.Path);

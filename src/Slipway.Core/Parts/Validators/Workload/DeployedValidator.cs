@@ -6,8 +6,8 @@ namespace Slipway.Core.Validators;
 
 /// <summary>The objects of a <see cref="ValidatorManifest"/> that an operator has applied.</summary>
 /// <param name="Secret">
-/// The Secret with its identity, which may not exist. Null when it is not this validator's alone: it has another name
-/// than the manifest gives it, or another workload names it too.
+/// The Secret with the validator's identity, which may not exist. Null if the Secret may be shared: its name differs from the name in the
+/// generated manifest, or another workload also references it.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
@@ -46,7 +46,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         ];
     }
 
-    /// <summary>Whether the node has a validator by the spec, by its label in Kubernetes or by a StatefulSet.</summary>
+    /// <summary>True if the spec, the Node's label or a StatefulSet indicates that the node has a validator.</summary>
     internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<SetView> sets) =>
         node.Client != ValidatorClient.None
         || cluster.NodeFor(node)?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
@@ -69,7 +69,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
     }
 
     /// <summary>
-    /// For nodes whose validator a run starts again: a blank machine, a Node that was deleted, and one that is uncordoned.
+    /// Warns that the run will start a validator again. This applies to a blank machine, a deleted Node and a Node that the run uncordons.
     /// </summary>
     internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
@@ -84,7 +84,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         from validator in Find(node, observed.Cluster.StatefulSets)
         select validator.WarnOfStart(node, isInstalled: mode == NodeMode.Maintenance);
 
-    /// <param name="isInstalled">True when the machine is installed, and so may have a new ledger disk.</param>
+    /// <param name="isInstalled">True if the run installs the machine, which may then have a new ledger disk.</param>
     internal string WarnOfStart(NodeSpec node, bool isInstalled = true)
     {
         var moment = IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back";

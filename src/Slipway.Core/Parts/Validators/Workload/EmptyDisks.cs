@@ -3,10 +3,10 @@ using Slipway.Core.Leaving;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds validators that would start on empty disks, with arguments that need a ledger there.</summary>
+/// <summary>Finds validators that would start on empty disks although their arguments require an existing ledger.</summary>
 internal static class EmptyDisks
 {
-    /// <summary>Some operators fetch a snapshot themselves, so no plan is refused.</summary>
+    /// <summary>Warns instead of rejecting the plan, because some operators fetch a snapshot themselves.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from validator in desired.Spec.Validators
         from node in desired.NodesInScope
@@ -17,7 +17,7 @@ internal static class EmptyDisks
         where cause is not null
         select $"the validator {validator.Name} on {node.Name} {cause}: {obstacle}";
 
-    /// <summary>Returns null for a client that downloads what it lacks.</summary>
+    /// <summary>Explains why the options prevent a start on empty disks. Returns null if the client downloads the missing data.</summary>
     public static string? FindObstacle(IEnumerable<AgaveOption> options) =>
         string.Join(" and ", options.Where(NeedsLocalData).Select(option => option.Name)) is { Length: > 0 } names
             ? $"it cannot start on empty disks until you remove {names} from its arguments, and run 'slipway up'"

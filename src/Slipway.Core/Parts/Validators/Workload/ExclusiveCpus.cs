@@ -4,12 +4,12 @@ using static Slipway.Core.Validators.PodResources;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Keeps a patch from costing the validator its own CPUs. Kubelet gives it those only while it asks for a whole number, every container of
-/// the pod requests exactly its limits of CPU and memory, and the pod has no resources as a whole.
+/// Ensures that a patched validator pod keeps its exclusive CPUs. The kubelet assigns them only if the validator requests a whole number of
+/// CPUs, every container's CPU and memory requests equal its limits, and the pod has no pod-level resources.
 /// </summary>
 internal static class ExclusiveCpus
 {
-    /// <summary>Changes only what would lose them, so any other pod keeps its checksum.</summary>
+    /// <summary>Corrects only the resources that would lose the exclusive CPUs, so the checksum of any other pod stays the same.</summary>
     /// <param name="pod">The spec of the patched pod.</param>
     public static void Keep(JsonObject pod, JsonNode unpatched)
     {
@@ -31,7 +31,7 @@ internal static class ExclusiveCpus
         }
     }
 
-    /// <returns>Null also for a limit of 0, which is none to Kubernetes.</returns>
+    /// <returns>Null if the limit is absent or 0, which Kubernetes treats as no limit.</returns>
     public static JsonNode? FindLimit(JsonNode? container, string resource) =>
         container.Field("resources", "limits", resource) is { } limit && Parse(limit) > 0 ? limit : null;
 

@@ -20,7 +20,7 @@ internal sealed class FlatPod
     /// <summary>Slipway's own scripts, which are compared but not shown.</summary>
     public List<string> Scripts { get; } = [];
 
-    /// <param name="isShown">Whether an enclosing field is known to be harmless or secret; null if neither.</param>
+    /// <param name="isShown">True inside a field that is safe to show, false inside a secret field, and null if neither is known.</param>
     private void Add(string path, string key, JsonNode? node, bool? isShown)
     {
         isShown ??= ValidatorSecrets.ShowsField(key);
@@ -95,7 +95,10 @@ internal sealed class FlatPod
         }
     }
 
-    /// <summary>Checksums are derived, Secret volumes are reported separately, and serviceAccount mirrors serviceAccountName.</summary>
+    /// <summary>
+    /// True for fields that the comparison skips: checksums are derived, Secret volumes are reported separately, and serviceAccount mirrors
+    /// serviceAccountName.
+    /// </summary>
     private static bool IsRedundant(string path, string key) =>
         ValidatorObjects.IsChecksum(key) || key == "serviceAccount" || path.EndsWith(".secret.secretName", StringComparison.Ordinal);
 

@@ -1,12 +1,12 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The scripts that read and write a <see cref="HolderRecord"/> in a validator's container. The client prevents neither two holders nor
-/// a stale vote history, so these are all that does.
+/// The scripts that read and write a <see cref="HolderRecord"/> in a validator's container. They are the only protection against two
+/// holders or a stale vote history, because the client prevents neither.
 /// </summary>
 internal static class HolderScripts
 {
-    /// <summary>In the place of the identity's file: without <see cref="Choose"/> the validator does not start.</summary>
+    /// <summary>A placeholder for the identity file. The validator starts only if <see cref="Choose"/> replaces it.</summary>
     public const string Identity = "--identity=@IDENTITY@";
 
     public const string StakedKey = $"{AgaveArguments.KeysFolder}/identity.json";
@@ -16,23 +16,26 @@ internal static class HolderScripts
 
     public const string TermKey = "term";
 
-    /// <summary><see cref="KeyOf"/> follows.</summary>
+    /// <summary>The prefix of the holder record's file name. The rest of the name comes from <see cref="KeyOf"/>.</summary>
     public const string RecordFile = "slipway-holder-";
 
-    /// <summary>The name under which the steps run.</summary>
+    /// <summary>The script name ($0) of the steps.</summary>
     public const string Name = "slipway-holder";
 
-    /// <summary>Stands for a record that is not there.</summary>
+    /// <summary>The placeholder for a missing record.</summary>
     public const string NoRecord = "-";
 
-    /// <summary>A step ends with this code when it has changed neither record nor identity, and may succeed later (EX_TEMPFAIL).</summary>
+    /// <summary>
+    /// The exit code of a step that changed neither the record nor the identity, and may succeed on a retry (EX_TEMPFAIL).
+    /// </summary>
     public const int Postponed = 75;
 
     public const string Revoked = "revoked\n";
 
     /// <summary>
-    /// Goes before <see cref="ValidatorScripts.Start"/>, and has its arguments and the variable <c>key</c>. A holder whose term was
-    /// revoked, while its machine was off, becomes a spare for good. Without a term a holder waits.
+    /// The script that chooses the identity at startup. It runs before <see cref="ValidatorScripts.Start"/>, with the same arguments and
+    /// the variable <c>key</c>. A holder whose term was revoked while its machine was off permanently becomes a spare. A holder waits if no
+    /// term is available.
     /// </summary>
     public static string Choose { get; } = ScriptFiles.Read("choose.sh");
 
@@ -50,19 +53,24 @@ internal static class HolderScripts
     /// </summary>
     public static string Step { get; } = ScriptFiles.Read("step.sh");
 
-    /// <summary>One look at a member. It changes nothing.</summary>
+    /// <summary>The script that prints a member's state. It changes nothing.</summary>
     public static string Show { get; } = ScriptFiles.Read("show.sh");
 
-    /// <summary>Kills a client, and prints <see cref="Revoked"/> if it has also made its record that of a spare.</summary>
+    /// <summary>
+    /// The script that kills a client. It prints <see cref="Revoked"/> if it also changed the holder record to a spare's.
+    /// </summary>
     public static string Kill { get; } = ScriptFiles.Read("kill.sh");
 
-    /// <summary>Neither a copy of the ledger on another node nor a disk of another validator vouches for anything.</summary>
+    /// <summary>
+    /// Returns the key of a holder record. It includes the node and the vote account, so that a record is not valid in a ledger copied to
+    /// another node, or on another validator's disk.
+    /// </summary>
     public static string KeyOf(string node, string voteAccount) => $"{node}-{voteAccount}";
 
-    /// <summary>The ConfigMap has the identity of the last holder under this key.</summary>
+    /// <summary>Returns the ConfigMap key that stores the identity of the last holder.</summary>
     public static string IdentityKeyOf(string? voteAccount) => $"identity-{voteAccount}";
 
-    /// <summary>The files in which Alpenglow and TowerBFT keep what an identity has voted for.</summary>
+    /// <summary>True for the files in which Alpenglow and TowerBFT store an identity's votes.</summary>
     public static bool IsVoteHistory(string name, string identity) =>
         name == $"vote_history-{identity}.bin" || name == $"tower-1_9-{identity}.bin";
 }

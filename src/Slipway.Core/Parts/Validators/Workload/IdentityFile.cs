@@ -4,13 +4,13 @@ using System.Text;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>An identity.json is a JSON list of 64 bytes: the private key, and then the public one.</summary>
+/// <summary>Parses an identity.json, which is a JSON array of 64 bytes: the private key, followed by the public key.</summary>
 internal static class IdentityFile
 {
     private const int KeyBytes = 32;
 
-    /// <param name="base64">The file as a Secret holds it.</param>
-    /// <returns>The public key in base58; null for a file of another form.</returns>
+    /// <param name="base64">The file's content in base64, as stored in a Secret.</param>
+    /// <returns>The public key in base58; null if the file is not a keypair.</returns>
     public static string? ReadPublicKey(string base64)
     {
         if (!Base64.IsValid(base64) || Encoding.UTF8.GetString(Convert.FromBase64String(base64)).Trim() is not ['[', .. var list, ']'])

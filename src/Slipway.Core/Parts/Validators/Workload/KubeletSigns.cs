@@ -2,10 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Judges a kubelet by the outcome of a command in one of its pods. That outranks the status of its Node.</summary>
+/// <summary>
+/// Evaluates a kubelet's health from the result of a command in one of its pods. That result takes precedence over the Node's status.
+/// </summary>
 internal static partial class KubeletSigns
 {
-    /// <summary>The API server has only words for these cases. Any other dial goes to a webhook, to etcd or to containerd.</summary>
+    /// <summary>
+    /// Classifies a failed command. The API server distinguishes these cases only in the message text. A dial error for any other port
+    /// concerns a webhook, etcd or containerd.
+    /// </summary>
     public static KubeletSign Read(SlipwayException error) =>
         error switch
         {
@@ -13,7 +18,7 @@ internal static partial class KubeletSigns
             { Reason: FailureReason.TimedOut } => KubeletSign.Missed,
             _ when error.Message.Contains("container not found", StringComparison.Ordinal) => KubeletSign.Answered,
 
-            // Some webhooks listen on kubelet's port.
+            // Checked before dial errors, because some webhooks listen on the kubelet's port.
             { Kind: ApiFault.WebhookDown } => KubeletSign.None,
             _ when DialToKubelet().IsMatch(error.Message) => KubeletSign.Missed,
             _ when error.Message.Contains("error dialing backend: ", StringComparison.Ordinal) => KubeletSign.HungUp,
@@ -21,7 +26,7 @@ internal static partial class KubeletSigns
         };
 
     /// <param name="node">Null when Kubernetes has no such Node.</param>
-    /// <returns>Why the node cannot be counted on to start or to end a pod; null when it can.</returns>
+    /// <returns>The reason why the node may fail to start or terminate a pod; null if there is none.</returns>
     public static string? FindLoss(KubeletSign sign, string name, KubernetesNode? node) =>
         (sign, node) switch
         {
@@ -42,7 +47,7 @@ internal static partial class KubeletSigns
 
         if (FindLoss(sign, name, node) is not { } loss)
         {
-            // A kubelet without a runtime still sends heartbeats, so they would prove nothing.
+            // A kubelet whose container runtime is down still sends heartbeats, so they would prove nothing.
             var needsHeartbeat = hasPodStarted && !LacksRuntime(node);
             return needsHeartbeat ? new KubeletVerdict.NeedsHeartbeat() : new KubeletVerdict.Trusted();
         }
@@ -53,11 +58,16 @@ internal static partial class KubeletSigns
         return isKnownDown || isFencingFaster ? new KubeletVerdict.Lost(loss) : new KubeletVerdict.NeedsHeartbeat();
     }
 
-    /// <summary>Any other reason of a Node that is not ready was reported by its kubelet.</summary>
+    /// <summary>
+    /// True if Kubernetes has no status from the node's kubelet. False if the kubelet itself reported that the node is not ready.
+    /// </summary>
     public static bool IsUnheard(KubernetesNode? node) =>
         node is null or { IsKubeletSilent: true } or { Ready: false, NotReadyReason: null };
 
-    /// <summary>Such a kubelet renews its Lease, and skips every change of a pod (Kubernetes: pkg/kubelet/kubelet.go, syncLoop).</summary>
+    /// <summary>
+    /// True if the kubelet reports that its container runtime is down. Such a kubelet still renews its Lease, but ignores all pod changes
+    /// (Kubernetes: pkg/kubelet/kubelet.go, syncLoop).
+    /// </summary>
     public static bool LacksRuntime(KubernetesNode? node) => RuntimeError().IsMatch(node?.NotReadyReason ?? "");
 
     public static string DescribeUnheard(string node) => $"Kubernetes has lost contact with {node}";
@@ -78,6 +88,8 @@ internal abstract record KubeletVerdict
     /// <summary>The kubelet would not terminate the pod.</summary>
     public sealed record Lost(string Reason) : KubeletVerdict;
 
-    /// <summary>The kubelet has run no command, but may still reach the API server. Its next heartbeat decides.</summary>
+    /// <summary>
+    /// The kubelet did not run the command, but may still reach the API server. The verdict depends on its next heartbeat.
+    /// </summary>
     public sealed record NeedsHeartbeat : KubeletVerdict;
 }

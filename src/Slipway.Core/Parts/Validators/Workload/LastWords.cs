@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds out from the end of a container's log why it ended.</summary>
+/// <summary>Extracts the cause of a container's exit from the end of its log.</summary>
 internal static partial class LastWords
 {
-    /// <returns>The cause that Agave names, or else the last line that is no part of a backtrace; empty when there is none.</returns>
+    /// <returns>The cause that Agave logged, or else the last line outside a backtrace; empty if there is none.</returns>
     public static string FindCause(string log) =>
         FindNamedCause(log) ?? log.Split('\n').LastOrDefault(line => !string.IsNullOrWhiteSpace(line) && !Backtrace().IsMatch(line), "");
 
-    /// <returns>Null when the log has none of the lines with which Agave ends.</returns>
+    /// <returns>Null if the log contains none of Agave's known fatal messages.</returns>
     public static string? FindNamedCause(string log) =>
         NamedCause().Match(log) is { Success: true } named
             ? string.Join(' ', named.Value.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))

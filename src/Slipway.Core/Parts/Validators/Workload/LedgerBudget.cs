@@ -65,7 +65,7 @@ internal sealed record LedgerBudget(string Option, decimal LedgerBytes, decimal 
 
         return new LedgerBudget(limit?.Name ?? AgaveArguments.ChooseLimitOption(request), ledgerBytes, otherBytes, diskBytes);
 
-        // Data without a path or a disk of its own is stored with the ledger.
+        // Data without its own path or disk is stored with the ledger.
         string? FindVolume(string data)
         {
             if (options.FirstOrDefault(option => option.Name == $"--{data}") is { } path)

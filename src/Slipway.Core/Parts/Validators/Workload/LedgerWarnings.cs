@@ -2,7 +2,10 @@ using Slipway.Core.Configs;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Warns when a ledger can outgrow its disk. Lowering the limit unasked would restart the validator and delete history.</summary>
+/// <summary>
+/// Warns if a ledger can outgrow its disk. Slipway does not lower the limit itself, because that would restart the validator and delete
+/// ledger history.
+/// </summary>
 internal static class LedgerWarnings
 {
     public static IEnumerable<string> Find(DesiredState desired, ObservedState observed)

@@ -2,10 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds a Secret without the identity's file. 'kubectl create secret --from-file' keeps the name that the file had.</summary>
+/// <summary>
+/// Detects a Secret that lacks the identity file. A common cause is that 'kubectl create secret --from-file' uses the original file name as
+/// the key.
+/// </summary>
 internal static class MissingIdentity
 {
-    /// <returns>Null when the Secret has the file, or does not exist. Only names of files leave this method.</returns>
+    /// <returns>Null if the Secret has the file or does not exist. The advice contains only file names, never their content.</returns>
     public static Advice? Find(PodReference file, JsonObject? secret)
     {
         var id = file.Id;
@@ -15,7 +18,7 @@ internal static class MissingIdentity
             return null;
         }
 
-        // A vote account's or a withdrawer's keypair may lie there too, so the operator must confirm the choice.
+        // The Secret may also contain a vote account's or a withdrawer's keypair, so the operator must confirm the choice.
         var likely = names
             .OrderByDescending(name => IdentityFile.ReadPublicKey(secret.FieldText("data", name)) is not null)
             .ThenByDescending(name => name.Contains("identity", StringComparison.OrdinalIgnoreCase))

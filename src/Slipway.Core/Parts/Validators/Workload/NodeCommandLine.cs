@@ -4,12 +4,12 @@ using Slipway.Core.Configs.Generation;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// This is what the spec puts on one node's command line: the validator's arguments, the node's own, and those that other keys imply.
-/// Variables are filled in where the spec has their values. Kubelet fills in the others, so no value of a Secret passes through Slipway.
+/// The arguments that the spec defines for one node: the validator's shared arguments, the node's own, and those that other keys imply.
+/// Variables with a value in the spec are expanded here. The kubelet expands the rest, so Secret values never pass through Slipway.
 /// </summary>
 internal sealed class NodeCommandLine
 {
-    /// <summary>The value is null where only kubelet knows it.</summary>
+    /// <summary>The variables by name. A value is null if only the kubelet knows it.</summary>
     private readonly Dictionary<string, string?> _values = [];
     private readonly HashSet<string> _late = [];
     private readonly List<(string Key, string Option)> _dropped = [];
@@ -55,12 +55,12 @@ internal sealed class NodeCommandLine
         };
     }
 
-    /// <summary>These are the arguments of <see cref="Request"/>, each with its origin.</summary>
+    /// <summary>The arguments of <see cref="Request"/>, each with its origin in the spec.</summary>
     public IReadOnlyList<Argument> Arguments { get; }
 
     public ValidatorRequest Request { get; }
 
-    /// <summary>The options of a pasted script that the client does not get, each with the key that has it.</summary>
+    /// <summary>The options removed from a pasted start script, each with the spec key that contains the script.</summary>
     public IReadOnlyList<(string Key, string Option)> Dropped => _dropped;
 
     private static IReadOnlyList<AgaveOption> Parse(List<Argument> arguments) => AgaveOption.Parse(arguments.Select(one => one.Text));
@@ -95,7 +95,7 @@ internal sealed class NodeCommandLine
         }
 
         yield return new($"--vote-account={account}", "voteAccount");
-        // A spare has the staked key as its voter from the start, so a switch changes the identity alone.
+        // A spare starts with the staked key as its authorized voter, so a switch only has to change the identity.
         yield return new($"--authorized-voter={HolderScripts.StakedKey}", "voteAccount");
 
         if (NeedsTipKeys(validator, given))
@@ -107,7 +107,10 @@ internal sealed class NodeCommandLine
         }
     }
 
-    /// <summary>Only Jito's build and its forks accept a commission. That identifies them if neither the spec nor the image does.</summary>
+    /// <summary>
+    /// True if Slipway must add Jito's tip keys. If neither the spec nor the image identifies the build, a commission option does, because
+    /// only Jito's build and its forks accept it.
+    /// </summary>
     private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given)
     {
         var build = ClientBuild.Choose(validator.Build, validator.Image);
@@ -131,7 +134,7 @@ internal sealed class NodeCommandLine
 
     private IEnumerable<Argument> Expand(ArgumentWord word, string key)
     {
-        // Null is a word that has not begun: an empty variable outside quotes makes no argument.
+        // Null marks an argument that has no text yet. As in a shell, an empty unquoted variable produces no argument.
         List<string?> texts = [null];
         string? unset = null;
         foreach (var part in word.Parts)
@@ -156,7 +159,7 @@ internal sealed class NodeCommandLine
         return texts.OfType<string>().Select(text => new Argument(text, key, word, unset));
     }
 
-    /// <returns>Null for a variable that nothing sets.</returns>
+    /// <returns>Null if the variable is not set.</returns>
     private string? Resolve(WordPart part)
     {
         if (part.Variable is not { } name)
@@ -169,7 +172,7 @@ internal sealed class NodeCommandLine
             return value;
         }
 
-        // The spec does not list a Secret's keys, and 'pa$word' is more likely a text than one of them.
+        // A Secret's keys are unknown here. A lowercase name without brackets, as in 'pa$word', is more likely literal text than a key.
         var isClearlyVariable = part.Text[1] is '{' or '(' || !name.Any(char.IsLower);
         if (_values.ContainsKey(name) || (_hasUnlistedVariables && isClearlyVariable))
         {
@@ -180,8 +183,8 @@ internal sealed class NodeCommandLine
         return null;
     }
 
-    /// <param name="Key">The validator's key that it comes from.</param>
-    /// <param name="Word">Null when that key only implies it.</param>
-    /// <param name="UnsetVariable">A variable in it that nothing sets.</param>
+    /// <param name="Key">The key in the validator's spec that the argument comes from.</param>
+    /// <param name="Word">The word as written in the spec; null if the key only implies the argument.</param>
+    /// <param name="UnsetVariable">A variable that the argument uses but that is not set.</param>
     internal sealed record Argument(string Text, string Key, ArgumentWord? Word = null, string? UnsetVariable = null);
 }

@@ -3,8 +3,8 @@ using Slipway.Core.Spec.Formats;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Finds the options of a pasted script that fit only its old machine, and that Slipway sets itself. An option that works in the pod stays.
-/// So does one that contradicts the spec, so that it is refused.
+/// Finds options in a pasted start script that are specific to the old machine and that Slipway sets itself. Options that work in the pod
+/// are kept. Options that contradict the spec are also kept, so that validation rejects them.
 /// </summary>
 /// <param name="patchedMounts">The folders that the validator's patch mounts.</param>
 internal sealed class PastedLeftovers(ClusterSpec spec, ValidatorSpec validator, IReadOnlyList<string> patchedMounts)
@@ -19,7 +19,7 @@ internal sealed class PastedLeftovers(ClusterSpec spec, ValidatorSpec validator,
         {
             "--identity" => IsOutsidePod(option.Value) || (votes && option.Value == HolderScripts.StakedKey),
             "--vote-account" => votes && option.NamesFile && IsOutsidePod(option.Value),
-            // Slipway gives only the identity as a voter, so any other key would be lost.
+            // Slipway adds only the identity as an authorized voter, so an option with any other key must be kept.
             "--authorized-voter" => votes
                 && IsOutsidePod(option.Value)
                 && all.Count(other => other.Name == option.Name) == 1
@@ -29,12 +29,16 @@ internal sealed class PastedLeftovers(ClusterSpec spec, ValidatorSpec validator,
         };
     }
 
-    /// <summary>A path that begins with a variable of a Secret is known only to kubelet.</summary>
+    /// <summary>
+    /// True if the path is in none of the pod's mounts. False if it begins with a variable that only the kubelet can expand.
+    /// </summary>
     private bool IsOutsidePod(string path) =>
         !path.StartsWith("$(", StringComparison.Ordinal)
         && !patchedMounts.Concat(ValidatorVolumes.Folders).Append(AgaveArguments.KeysFolder).Any(folder => PodJson.IsBelow(path, folder));
 
-    /// <summary>Tells a range such as the usual 8000-8020, which was enough for older releases.</summary>
+    /// <summary>
+    /// True for a range within policies.gossip that is too small for this release, such as 8000-8020 from an older script.
+    /// </summary>
     private bool IsTooSmallPartOfGossip(string range) =>
         MiscFormats.TryPorts(range, out var ports)
         && !ports.Without(spec.Policies.Gossip).Any()

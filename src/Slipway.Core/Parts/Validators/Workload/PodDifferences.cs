@@ -9,7 +9,7 @@ internal static class PodDifferences
 
     private const string Limits = $"{Root}.containers.{ValidatorObjects.Container}.resources.limits.";
 
-    /// <summary>The API server fills these in or leaves them out (Kubernetes: pkg/apis/core/v1/defaults.go).</summary>
+    /// <summary>Default values, which the API server adds or omits (Kubernetes: pkg/apis/core/v1/defaults.go).</summary>
     private static readonly HashSet<string> s_defaults = Split(
         "imagePullPolicy=IfNotPresent terminationMessagePath=/dev/termination-log terminationMessagePolicy=File restartPolicy=Always "
             + "schedulerName=default-scheduler defaultMode=420 protocol=TCP scheme=HTTP apiVersion=v1 timeoutSeconds=1 periodSeconds=10 "
@@ -42,7 +42,7 @@ internal static class PodDifferences
     private static bool Differs(string path, FlatPod.Field? old, FlatPod.Field? next) =>
         (old, next) switch
         {
-            // An update keeps the labels and annotations that it does not name.
+            // An update does not remove labels and annotations that the new template omits.
             (_, null) when path.StartsWith($"{Root}.metadata.", StringComparison.Ordinal) => false,
             (null, _) or (_, null) => !s_defaults.Contains($"{path.Split('.')[^1]}={(old ?? next)!.Text}"),
             // The API server stores 2048Mi as 2Gi.

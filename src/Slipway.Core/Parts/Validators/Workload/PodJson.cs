@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>These methods read pods. An operator's patch may have any shape, so a field of the wrong type counts as absent.</summary>
+/// <summary>
+/// Reads fields of pods in JSON. A field of the wrong type counts as absent, because an operator's patch may have any shape.
+/// </summary>
 internal static class PodJson
 {
     public static JsonNode? Field(this JsonNode? node, params string[] path) =>
@@ -28,10 +30,13 @@ internal static class PodJson
     /// <inheritdoc cref="ListContainers"/>
     public static IReadOnlyList<AgaveOption> ReadOptions(JsonNode? spec) => AgaveOption.Parse(ListArguments(spec));
 
-    /// <summary>False for a pod of 'validator manifest', which starts with the key in its Secret whatever happened meanwhile.</summary>
+    /// <summary>
+    /// True if the pod chooses its identity from the holder record. False for a pod from 'validator manifest', which always starts with the
+    /// key in its Secret.
+    /// </summary>
     public static bool ObeysRecord(JsonNode? spec) => ListArguments(spec).Contains(HolderScripts.Identity);
 
-    /// <summary>Finds the mount that holds a path of the client's container.</summary>
+    /// <summary>Finds the volume mount that contains a path in the client's container.</summary>
     public static JsonNode? FindMount(JsonNode? spec, string path) =>
         FindContainer(spec)
             .FieldItems("volumeMounts")

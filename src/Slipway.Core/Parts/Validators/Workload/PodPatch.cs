@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Merges a user's patch into a pod, as kubectl does: maps merge, null removes, and items of lists merge by their name. Tolerations are
-/// added, where kubectl would drop those that keep the validator on its node.
+/// Merges a user's patch into a pod as kubectl does: maps are merged, null removes a field, and list items are merged by name. Unlike in
+/// kubectl, tolerations are appended, because the validator needs the existing tolerations to stay on its node.
 /// </summary>
 internal static class PodPatch
 {

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>This is an object, or a key in one, without which a validator's pod does not start.</summary>
-/// <param name="Key">Null when any content will do.</param>
+/// <summary>An object, or a key in an object, that a validator's pod needs in order to start.</summary>
+/// <param name="Key">The required key; null if the object only has to exist.</param>
 internal sealed record PodReference(ManifestId Id, string? Key = null)
 {
     /// <param name="pod">The spec of a pod or of a template.</param>
@@ -54,8 +54,8 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
         }
     }
 
-    /// <summary>Finds the key that the pod starts with, or would start with as the holder.</summary>
-    /// <returns>Null for a key that no Secret provides.</returns>
+    /// <summary>Finds the identity file that the pod starts with, or would start with as the holder.</summary>
+    /// <returns>Null if no Secret provides the file.</returns>
     public static PodReference? FindIdentity(JsonNode? pod, string ns) => FindFile(pod, ns, FindIdentityPath(pod));
 
     private static bool IsBuiltIn(ManifestId id) => id.Name is "default" or "system-node-critical" or "system-cluster-critical";
@@ -65,7 +65,7 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
             ? HolderScripts.StakedKey
             : PodJson.ReadOptions(pod).LastOrDefault(option => option.Name == "--identity")?.Value ?? "";
 
-    /// <summary>Finds the Secret or ConfigMap behind a path in the validator's container.</summary>
+    /// <summary>Finds the Secret or ConfigMap that provides a file in the validator's container.</summary>
     private static PodReference? FindFile(JsonNode? pod, string ns, string path)
     {
         var mount = PodJson

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>These methods add up what a pod's spec asks of its node (Kubernetes: component-helpers/resource, PodRequests).</summary>
+/// <summary>Calculates the resources that a pod requests from its node (Kubernetes: component-helpers/resource, PodRequests).</summary>
 internal static class PodResources
 {
     public const string Cpu = "cpu";
@@ -34,7 +34,10 @@ internal static class PodResources
             .SelectMany(container => container.FieldKeys("resources", "limits").Concat(container.FieldKeys("resources", "requests")))
             .Distinct();
 
-    /// <summary>Init containers run one at a time, before the others. Those that restart keep running.</summary>
+    /// <summary>
+    /// Returns the pod's total for a resource. Init containers run one at a time before the other containers, but those with restartPolicy
+    /// Always keep running.
+    /// </summary>
     /// <param name="kind"><c>requests</c> or <c>limits</c>.</param>
     public static decimal Sum(JsonNode? pod, string resource, string kind = "requests")
     {
@@ -51,7 +54,7 @@ internal static class PodResources
         return Math.Max(peak, running) + Parse(pod.Field("overhead", resource));
     }
 
-    /// <summary>Finds a container that would get an odd number of CPUs for itself. Only a Guaranteed pod gets any.</summary>
+    /// <summary>Finds a container that would get an odd number of exclusive CPUs. Only Guaranteed pods get exclusive CPUs.</summary>
     public static string? FindHalfCore(JsonNode? pod)
     {
         var all = PodJson.ListContainers(pod).ToList();
@@ -63,7 +66,7 @@ internal static class PodResources
             Read(container, resource, "limits") is > 0 and var limit && limit == Read(container, resource, "requests");
     }
 
-    /// <returns>0 for a text that is no quantity. The API server refuses such a pod.</returns>
+    /// <returns>0 if the text is not a quantity. The API server rejects such a pod.</returns>
     public static decimal Parse(JsonNode? quantity)
     {
         const decimal Largest = 1e15m;

@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds what keeps a validator from working, and does not pass by waiting.</summary>
+/// <summary>Finds problems of a validator's pod that do not resolve by themselves.</summary>
 internal static class PodTrouble
 {
     /// <summary>A client may fail once or twice while its machine's network comes up.</summary>
@@ -10,7 +10,9 @@ internal static class PodTrouble
 
     private const int LongestMessage = 300;
 
-    /// <returns>Null when the pod's status names no such trouble. A sidecar that fails does not stop the validator.</returns>
+    /// <returns>
+    /// Null if the pod's status shows no such problem. Failing sidecars are ignored, because they do not stop the validator.
+    /// </returns>
     public static Advice? Find(PodView? pod)
     {
         if (pod is null or { IsEnding: true })
@@ -31,7 +33,7 @@ internal static class PodTrouble
         return containers.Select(container => FindInContainer(container, name)).FirstOrDefault(trouble => trouble is not null);
     }
 
-    /// <returns>Why the scheduler keeps the pod of a StatefulSet off its node; null when that may pass.</returns>
+    /// <returns>Why the StatefulSet's pod cannot be scheduled on its node; null if there is no lasting cause.</returns>
     public static Advice? FindOnNode(SetView set, KubernetesNode node)
     {
         if (node.HasForeignCordon)
@@ -45,10 +47,15 @@ internal static class PodTrouble
             : new($"its pod does not tolerate the taint {taint}", $"run 'kubectl taint node {node.Name} {taint.Key}-'");
     }
 
-    /// <summary>Tells whether the validator's container has restarted several times, last after a failure. It may run just now.</summary>
+    /// <summary>
+    /// True if the validator's container has restarted several times and last exited with an error. It may currently be running.
+    /// </summary>
     public static bool HasFailedRepeatedly(PodView? pod) => pod?.Client is { Restarts: >= MinRestarts, LastExitCode: not (null or 0) };
 
-    /// <summary>The scheduler's other reasons, cordons and taints, are ordinary for some time after a reboot.</summary>
+    /// <summary>
+    /// True if the scheduler reports insufficient resources or a port conflict. Cordons and taints are ignored here, because they are
+    /// normal for some time after a reboot.
+    /// </summary>
     private static bool LacksRoom(string message) =>
         message.Contains("Insufficient", StringComparison.Ordinal) || message.Contains("free ports", StringComparison.Ordinal);
 
@@ -57,7 +64,7 @@ internal static class PodTrouble
         var name = Clean(container.Name);
         var subject = name == ValidatorObjects.Container ? "its container" : $"its init container {name}";
 
-        // Between two starts kubelet reports either the backoff or the last exit.
+        // Between restarts, the kubelet reports either CrashLoopBackOff or the last exit.
         var reason = container.ExitCode is null or 0 ? container.WaitReason : "CrashLoopBackOff";
         var exit = container.ExitCode ?? container.LastExitCode;
         return reason switch

@@ -3,12 +3,14 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Kubelet expands <c>$(NAME)</c> in a container's arguments and variables, and takes <c>$$</c> for one dollar sign.</summary>
+/// <summary>
+/// Handles variable references in a container's args and env. The kubelet expands <c>$(NAME)</c>, and reads <c>$$</c> as one dollar sign.
+/// </summary>
 internal static partial class PodVariables
 {
     public static string Refer(string name) => $"$({name})";
 
-    /// <summary>Keeps kubelet from expanding anything but the named variables.</summary>
+    /// <summary>Escapes text so that the kubelet expands only the named variables.</summary>
     public static string Escape(string text, params IEnumerable<string> expanded) =>
         expanded.Aggregate(text.Replace("$", "$$", StringComparison.Ordinal), (escaped, name) =>
             escaped.Replace($"${Refer(name)}", Refer(name), StringComparison.Ordinal)

@@ -3,19 +3,21 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>A read-only view of a validator's pod as Kubernetes reports it. A template is a pod without a status.</summary>
+/// <summary>A read-only view of a validator's pod as Kubernetes reports it. It also reads pod templates, which have no status.</summary>
 internal sealed class PodView(JsonNode json)
 {
-    /// <summary>This leaves room for a node's clock that differs from ours.</summary>
+    /// <summary>
+    /// How long a pod must be ready to count as settled. Includes a margin for clock skew between the node and this machine.
+    /// </summary>
     private static readonly TimeSpan s_longReady = TimeSpan.FromSeconds(30);
 
-    /// <summary>A kubelet that works ends a pod in 2 to 4 seconds.</summary>
+    /// <summary>How long a deleted pod may outlast its grace period. A healthy kubelet terminates a pod in 2 to 4 seconds.</summary>
     private static readonly TimeSpan s_slowestEnd = TimeSpan.FromSeconds(8);
 
     /// <summary>The whole object, for code that copies or compares it.</summary>
     public JsonNode Json => json;
 
-    /// <summary>The spec, for the rules that must know all that an operator's patch can put there.</summary>
+    /// <summary>The raw pod spec, for rules that must see every field that an operator's patch can add.</summary>
     public JsonNode? Spec => json.Field("spec");
 
     public string Name => json.FieldText("metadata", "name");
@@ -33,10 +35,10 @@ internal sealed class PodView(JsonNode json)
 
     public string? Ledger => FindOption("--ledger");
 
-    /// <summary>The hash that names its Solana cluster.</summary>
+    /// <summary>The genesis hash, which identifies the Solana cluster.</summary>
     public string? Genesis => FindOption("--expected-genesis-hash");
 
-    /// <summary>A pod keeps its port when the spec gets another.</summary>
+    /// <summary>The RPC port in the pod's arguments. It differs from the spec if the spec changed after the pod started.</summary>
     public int? RpcPort => ushort.TryParse(FindOption("--rpc-port"), CultureInfo.InvariantCulture, out var port) ? port : null;
 
     /// <inheritdoc cref="PodJson.ObeysRecord"/>
@@ -52,15 +54,15 @@ internal sealed class PodView(JsonNode json)
 
     public bool HasFinished => Phase is PodPhase.Succeeded or PodPhase.Failed;
 
-    /// <summary>It was deleted, and its kubelet has not confirmed its end.</summary>
+    /// <summary>True if the pod is terminating: it was deleted, but its kubelet has not confirmed that it stopped.</summary>
     public bool IsEnding => json.Field("metadata", "deletionTimestamp") is not null;
 
     /// <summary>
-    /// The validator's container runs. The phase alone does not tell: a pod stays Pending for a sidecar that cannot start.
+    /// True if the validator's container is running. The phase is not enough, because a pod stays Pending if a sidecar cannot start.
     /// </summary>
     public bool ClientRuns => Client?.IsRunning ?? (Phase is PodPhase.Running or PodPhase.Unknown);
 
-    /// <summary>The validator runs and is meant to go on. Stopping a pod that is not up loses no votes.</summary>
+    /// <summary>True if the validator is running and the pod is not terminating. Stopping a pod that is not up loses no votes.</summary>
     public bool IsUp => ClientRuns && !IsEnding;
 
     public bool IsReady => FindCondition("Ready") is not null;
@@ -71,10 +73,10 @@ internal sealed class PodView(JsonNode json)
 
     public IEnumerable<ContainerView> InitContainers => json.FieldItems("status", "initContainerStatuses").Select(ReadContainer);
 
-    /// <summary>Why the pod as a whole has failed, in kubelet's words.</summary>
+    /// <summary>The kubelet's explanation of why the whole pod failed.</summary>
     public string Message => Explain(json.Field("status"));
 
-    /// <summary>Why the scheduler finds no node for it; null when it has not said so.</summary>
+    /// <summary>The scheduler's explanation of why the pod is unschedulable; null if there is none.</summary>
     public string? SchedulerMessage =>
         json.FieldItems("status", "conditions").FirstOrDefault(one => one.FieldText("reason") == "Unschedulable")?.FieldText("message");
 
@@ -82,15 +84,18 @@ internal sealed class PodView(JsonNode json)
 
     public string? FindAnnotation(string key) => json.Field("metadata", "annotations", key)?.ToString();
 
-    /// <returns>Null without the option.</returns>
+    /// <returns>Null if the pod does not have the option.</returns>
     public string? FindOption(string name) => Options.FirstOrDefault(option => option.Name == name)?.Value;
 
-    /// <summary>Tells whether it was deleted, and is still there well after its grace period.</summary>
+    /// <summary>True if the pod was deleted but still exists well after its grace period.</summary>
     public bool IsOverdue(DateTimeOffset now) =>
         DateTimeOffset.TryParse(json.FieldText("metadata", "deletionTimestamp"), CultureInfo.InvariantCulture, out var due)
         && now - due >= s_slowestEnd;
 
-    /// <summary>Tells whether the readiness probe has seen the client settle. The probe of format 4 does not wait for that.</summary>
+    /// <summary>
+    /// True if the pod is ready and its client has kept up for a while. Pods created by a release with state format 4 have a readiness
+    /// probe that does not wait for that, so they must also have been ready for some time.
+    /// </summary>
     public bool HasSettled(DateTimeOffset now)
     {
         if (FindCondition("Ready") is not { } ready)
@@ -140,18 +145,18 @@ internal sealed record ContainerView(string Name, string Image)
 {
     public bool IsReady { get; init; }
 
-    /// <summary>Null while kubelet reports no state.</summary>
+    /// <summary>Null while the kubelet reports no state.</summary>
     public bool? IsRunning { get; init; }
 
     public long Restarts { get; init; }
 
-    /// <summary>Null unless it has ended, and has not been started again.</summary>
+    /// <summary>The exit code, if the container has terminated and not yet restarted; otherwise null.</summary>
     public long? ExitCode { get; init; }
 
     public long? LastExitCode { get; init; }
 
     public required string WaitReason { get; init; }
 
-    /// <summary>Why it waits or has ended.</summary>
+    /// <summary>Why the container is waiting or has terminated.</summary>
     public required string Message { get; init; }
 }

@@ -3,18 +3,20 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// This is the Service in front of a validator's RPC. Kubernetes sends its connections to ready pods, and a validator's pod is ready only
-/// while it has caught up.
+/// The Service in front of a validator's RPC. Kubernetes routes connections only to ready pods, and a validator's pod is ready only while
+/// it is caught up.
 /// </summary>
 internal static class RpcService
 {
-    /// <summary>These fields decide where the Service leads, and from where it can be reached. The API server fills in others.</summary>
+    /// <summary>
+    /// The fields that Slipway manages, which determine the Service's endpoints and exposure. The API server fills in the others.
+    /// </summary>
     private static readonly string[] s_ownFields = ["type", "selector", "ports", "publishNotReadyAddresses"];
 
     public static ManifestId IdOf(ValidatorSpec validator) =>
         new("v1", "Service", validator.Namespace, ValidatorSpec.RpcServiceName(validator.Name));
 
-    /// <summary>Tells Slipway's Service from one that the operator made under the same name.</summary>
+    /// <summary>True if Slipway created the Service. False for an operator's Service with the same name.</summary>
     public static bool IsOwn(JsonObject? live) => live?["metadata"]?["labels"]?[PolicyJson.ManagedBy]?.ToString() == "slipway";
 
     public static Manifest Create(ValidatorSpec validator, PolicySpec policies)
@@ -38,7 +40,9 @@ internal static class RpcService
         return PolicyJson.Object(id.ApiVersion, id.Kind, id.Namespace, id.Name, "spec", spec);
     }
 
-    /// <summary>Creates the merge patch that makes the live Service the wanted one. It is empty when they agree.</summary>
+    /// <summary>
+    /// Creates the merge patch that updates the live Service to the desired state. The patch is empty if they already match.
+    /// </summary>
     public static JsonObject CreatePatch(Manifest wanted, JsonObject live)
     {
         var own = live.DeepClone().AsObject();
@@ -69,7 +73,7 @@ internal static class RpcService
         yield return ("rpc", policies.Rpc.First);
         if (policies.Rpc.Count > 1)
         {
-            // Agave serves subscriptions on the port after that of its RPC.
+            // Agave serves subscriptions on the RPC port + 1.
             yield return ("websocket", policies.Rpc.First + 1);
         }
 

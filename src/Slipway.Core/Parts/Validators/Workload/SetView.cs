@@ -14,22 +14,22 @@ internal sealed class SetView(Manifest manifest)
 
     public string Uid => manifest.Content.FieldText("metadata", "uid");
 
-    /// <summary>The pod that it would make now.</summary>
+    /// <summary>The pod template, from which the next pod would be created.</summary>
     public PodView Template => field ??= new(manifest.Content.Field("spec", "template") ?? new JsonObject());
 
     public JsonObject? Selector => manifest.Content.Field("spec", "selector", "matchLabels") as JsonObject;
 
     public string Node => Template.Spec.FieldText("nodeSelector", "kubernetes.io/hostname");
 
-    /// <summary>The name of the spec's validator that it belongs to; null for one of 'validator manifest'.</summary>
+    /// <summary>The name of its validator in the spec; null for a StatefulSet from 'validator manifest'.</summary>
     public string? Pair => manifest.Content.Field("metadata", "labels", ValidatorManifest.PairLabel)?.ToString();
 
-    /// <summary>An address or a file, as the arguments name it; null for a validator that does not vote.</summary>
+    /// <summary>The value of --vote-account, which is an address or a file; null for a validator that does not vote.</summary>
     public string? VoteAccount => Template.FindOption("--no-voting") is null ? Template.FindOption("--vote-account") : null;
 
     /// <summary>
-    /// The validator that it was made for, with this node alone. The spec may have changed since. Null for one of 'validator manifest', and
-    /// for one that does not vote.
+    /// The validator as this StatefulSet describes it, with only this node. The spec may have changed since. Null for a StatefulSet from
+    /// 'validator manifest', and for a validator that does not vote.
     /// </summary>
     public ValidatorSpec? Voter =>
         (Pair, VoteAccount) is ({ } name, { } account)
@@ -43,22 +43,22 @@ internal sealed class SetView(Manifest manifest)
             }
             : null;
 
-    /// <summary>Kubernetes takes 1 where none is given.</summary>
+    /// <summary>The number of replicas, which Kubernetes defaults to 1.</summary>
     public int Replicas => ReadCount("spec", "replicas") ?? 1;
 
     public bool IsScaledToZero => Replicas == 0;
 
-    /// <summary>One of <see cref="StopMarks"/>, or null. The mark does not count once somebody has scaled it up by hand.</summary>
+    /// <summary>One of <see cref="StopMarks"/>, or null. The mark is ignored if the StatefulSet has been scaled up by hand.</summary>
     public string? StopMark => IsScaledToZero ? manifest.Content.Field("metadata", "annotations", StopMarks.Annotation)?.ToString() : null;
 
     public bool IsStoppedOnPurpose => StopMark is not null;
 
     public bool HasReadyPod => ReadCount("status", "readyReplicas") > 0;
 
-    /// <summary>True when a pod that exists was made from an earlier manifest. Kubernetes leaves out a count of 0.</summary>
+    /// <summary>True if the existing pod was created from an earlier template. Kubernetes omits a count of 0.</summary>
     public bool HasOnlyOlderPod => ReadCount("status", "replicas") > 0 && ReadCount("status", "updatedReplicas") is null or 0;
 
-    /// <summary>The Secrets that its pod mounts, and without which it does not start.</summary>
+    /// <summary>The Secrets that the pod mounts and needs in order to start.</summary>
     public IEnumerable<ManifestId> Secrets =>
         from volume in Template.Spec.FieldItems("volumes")
         where volume.Field("secret", "secretName") is not null && volume.FieldText("secret", "optional") != "true"
@@ -72,7 +72,8 @@ internal sealed class SetView(Manifest manifest)
     public PodReference? KeyFile => PodReference.FindIdentity(Template.Spec, Id.Namespace);
 
     /// <summary>
-    /// Picks Slipway's validators by what the manifests of all versions have in common, in any namespace and under any name.
+    /// Selects Slipway's validator StatefulSets, in any namespace and under any name. It relies only on fields that all Slipway releases
+    /// have set.
     /// </summary>
     public static IReadOnlyList<SetView> Pick(IEnumerable<Manifest> workloads) =>
         [
@@ -84,7 +85,10 @@ internal sealed class SetView(Manifest manifest)
                 .Where(set => set.Node.Length > 0),
         ];
 
-    /// <summary>Follows Kubernetes' Toleration.ToleratesTaint, but ignores a toleration with a time limit, which only delays.</summary>
+    /// <summary>
+    /// True if the pod tolerates the taint, as in Kubernetes' Toleration.ToleratesTaint. A toleration with a time limit is ignored, because
+    /// it only delays the eviction.
+    /// </summary>
     public bool Tolerates(NodeTaint taint) =>
         Template
             .Spec.FieldItems("tolerations")
@@ -103,7 +107,7 @@ internal sealed class SetView(Manifest manifest)
     private int? ReadCount(params string[] path) => int.TryParse(manifest.Content.FieldText(path), out var count) ? count : null;
 }
 
-/// <summary>The views of the objects in the engine's facts, which lie in a lower layer.</summary>
+/// <summary>Adds typed views to the engine's observations, which are defined in a lower layer and contain only raw objects.</summary>
 internal static class FactViews
 {
     extension(ClusterObservation cluster)
@@ -118,7 +122,9 @@ internal static class FactViews
         public PodView? Pod => PodView.From(member.PodObject);
     }
 
-    /// <summary>The StatefulSets that are to run a validator on the node: one that was scaled to 0 is retired or stopped.</summary>
+    /// <summary>
+    /// Returns the StatefulSets that should run a validator on the node. Skips those scaled to 0, which are retired or stopped.
+    /// </summary>
     public static IEnumerable<SetView> WantedOn(this IEnumerable<SetView> sets, NodeSpec node) =>
         sets.Where(set => set.Node == node.Name && !set.IsScaledToZero);
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>These are the values of <see cref="Annotation"/>. They tell the state of a stopped validator's disks.</summary>
+/// <summary>The values of <see cref="Annotation"/>, which describe the state of a stopped validator's disks.</summary>
 internal static class StopMarks
 {
     /// <summary>'validator stop' puts this annotation on a StatefulSet.</summary>
@@ -10,7 +10,7 @@ internal static class StopMarks
 
     public const string Stopped = "stopped";
 
-    /// <summary>'validator empty' was not seen to end, so half a ledger may be left.</summary>
+    /// <summary>'validator empty' started but was not seen to finish, so a partial ledger may remain.</summary>
     public const string Emptying = "emptying";
 
     public const string Emptied = "emptied";
@@ -20,7 +20,7 @@ internal static class StopMarks
     public static NextStep StartHint(string node) => NextStep.Run(AdvisedCommand.StartValidator(node));
 
     /// <summary>Creates the patch that scales a StatefulSet and marks it in one write.</summary>
-    /// <param name="mark">Null starts the validator.</param>
+    /// <param name="mark">The stop mark, or null to start the validator.</param>
     public static JsonObject CreatePatch(string? mark) =>
         new()
         {
@@ -28,7 +28,10 @@ internal static class StopMarks
             ["spec"] = new JsonObject { ["replicas"] = mark is null ? 1 : 0 },
         };
 
-    /// <summary>Makes a wanted StatefulSet leave a stop as it is now. A rollback's copy may be from the time of an earlier stop.</summary>
+    /// <summary>
+    /// Adjusts the desired StatefulSet's replicas so that applying it neither undoes a current stop nor restores an earlier stop. A copy
+    /// saved for rollback may date from an earlier stop.
+    /// </summary>
     public static SetView Keep(SetView wanted, SetView? live)
     {
         if (live is not null && live.IsStoppedOnPurpose)

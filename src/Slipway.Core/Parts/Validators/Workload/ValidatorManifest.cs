@@ -7,31 +7,37 @@ using Slipway.Core.Configs.Generation;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The Kubernetes objects that run a validator on its node: what the node's machine config prepares (CPUs, limits, seccomp profile, disks)
-/// and the policies expect (labels, ports). Keys are the operator's: no object here holds one.
+/// Creates the Kubernetes objects that run a validator on its node. They match the node's machine config (CPUs, limits, seccomp profile,
+/// disks) and the network policies (labels, ports). They contain no keys, which the operator supplies.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorManifest
 {
-    /// <summary>Kubernetes labels each pod with its StatefulSet's name, '-' and a hash of 10 characters; a label holds 63.</summary>
+    /// <summary>
+    /// Kubernetes labels each pod with its StatefulSet's name, '-' and a 10-character hash, and a label value is limited to 63 characters.
+    /// </summary>
     private const int LongestName = 52;
 
-    /// <summary>Tells the validators' pods apart where <c>policies.validatorPods</c> sets one of the usual labels.</summary>
+    /// <summary>
+    /// Distinguishes the validators' pods if <c>policies.validatorPods</c> overrides one of the standard selector labels.
+    /// </summary>
     private const string NodeLabel = "slipway.dev/validator-of";
 
     /// <summary>
-    /// On the StatefulSets and pods of one validator of the spec, with its name: its holder, and its spare if it has one.
+    /// The label with a validator's name in the spec. It is set on the StatefulSets and pods of the holder and of any spare.
     /// </summary>
     internal const string PairLabel = "slipway.dev/pair";
 
-    /// <summary>Name of the Secret that the operator makes.</summary>
+    /// <summary>Returns the name of the Secret with the node's keys, which the operator creates.</summary>
     public static string KeysOf(NodeSpec node) => $"{node.Name}-keys";
 
-    /// <summary>In the order in which they have to be applied.</summary>
+    /// <summary>Creates the objects, in the order in which they must be applied.</summary>
     public static IReadOnlyList<Manifest> Create(ClusterSpec spec, NodeSpec node, ValidatorRequest request) =>
         [Namespace(request.Namespace), StatefulSet(spec, node, request)];
 
-    /// <summary>Name of the StatefulSet: the node's, or its beginning and a checksum where that is too long.</summary>
+    /// <summary>
+    /// Returns the StatefulSet's name, which is the node's name. A name that is too long is truncated and gets a checksum.
+    /// </summary>
     internal static string NameOf(NodeSpec node)
     {
         if (node.Name.Length <= LongestName)
@@ -43,7 +49,10 @@ public static class ValidatorManifest
         return $"{node.Name[..(LongestName - checksum.Length - 1)]}-{checksum}";
     }
 
-    /// <summary>All three modes: the default for warnings is stricter, and would warn of each change.</summary>
+    /// <summary>
+    /// Creates a privileged namespace. It sets all three Pod Security modes, because the default for 'warn' is stricter and would cause a
+    /// warning on each change.
+    /// </summary>
     internal static Manifest Namespace(string name)
     {
         var manifest = PolicyJson.Object("v1", "Namespace", "", name, null, null);
@@ -56,8 +65,8 @@ public static class ValidatorManifest
     }
 
     /// <summary>
-    /// One identity must never vote in two places. A StatefulSet starts a pod only after the old one is gone for certain, and this one is
-    /// bound to its node. A change waits for 'slipway validator restart', which picks a moment without leader slots.
+    /// Creates the StatefulSet, bound to its node. An identity must never vote in two places, and a StatefulSet starts a pod only after the
+    /// old pod is confirmed gone. Changes take effect on 'slipway validator restart', which picks a time without leader slots.
     /// </summary>
     private static Manifest StatefulSet(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
     {
@@ -90,7 +99,10 @@ public static class ValidatorManifest
         );
     }
 
-    /// <summary>A selector cannot be changed, and must match the pod. The pod must have the labels that the policies select.</summary>
+    /// <summary>
+    /// Creates the selector, without labels that conflict with policies.validatorPods. A selector is immutable and must match the pod, and
+    /// the pod must have the labels that the network policies select.
+    /// </summary>
     private static JsonObject Selector(ClusterSpec spec, NodeSpec node)
     {
         var labels = new JsonObject { ["app.kubernetes.io/name"] = "validator", ["app.kubernetes.io/instance"] = node.Name };
@@ -111,17 +123,17 @@ public static class ValidatorManifest
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorRequest
 {
-    /// <summary>With the program <c>agave-validator</c>, sh, bash, grep and sleep.</summary>
+    /// <summary>The container image, which must contain <c>agave-validator</c>, sh, bash, grep and sleep.</summary>
     public required string Image { get; init; }
 
-    /// <summary>Version of Agave, by the image's tag; null when that is no version.</summary>
+    /// <summary>The Agave version in the image's tag; null if the tag is not a version.</summary>
     public ReleaseVersion? Version => Images.VersionOf(Image);
 
     internal bool HasXdpByDefault => IsAtLeast(4, 2);
 
     /// <summary>
-    /// Up to 4.1 Agave pins PoH by an index into its own CPUs, and the default 0 is right. From 4.2 the number is a CPU of the machine, and
-    /// Agave ends if it does not have it (Agave: poh/src/poh_service.rs). 5.0 has no PoH.
+    /// True if the PoH option accepts a CPU id of the machine, as it does from Agave 4.2. Agave exits if the pod lacks that CPU (Agave:
+    /// poh/src/poh_service.rs). Up to 4.1 the value is an index into the pod's CPUs, and the default of 0 works. Agave 5.0 has no PoH.
     /// </summary>
     internal bool PinsPohByCpuId => IsAtLeast(4, 2) && HasPoh;
 
@@ -132,11 +144,17 @@ public sealed record ValidatorRequest
 
     internal ClientBuild Build => ClientBuild.Choose(NamedBuild, Image);
 
-    /// <summary>Jito's build does so unless it gets --no-voting. Guessing this for more images would restart their running pods.</summary>
+    /// <summary>
+    /// True if the build assumes that it votes unless it gets --no-voting, as Jito's build does. Extending the guess to more images would
+    /// restart their running pods.
+    /// </summary>
     internal bool AssumesThatItVotes =>
         NamedBuild is null ? Image.Contains(ClientBuild.Jito.Name, StringComparison.OrdinalIgnoreCase) : Build.HasTips;
 
-    /// <summary>MINIMUM_VALIDATOR_PORT_RANGE_WIDTH of Agave's net-utils, and the range's last port, which is not used.</summary>
+    /// <summary>
+    /// The minimum size of the port range: MINIMUM_VALIDATOR_PORT_RANGE_WIDTH in Agave's net-utils, plus the range's last port, which is
+    /// unused.
+    /// </summary>
     internal int LeastPorts =>
         IsAtLeast(4, 1) ? PolicySpec.MinGossipPorts
         : IsAtLeast(3, 0) ? 26
@@ -144,7 +162,7 @@ public sealed record ValidatorRequest
 
     public string Namespace { get; init; } = "validators";
 
-    /// <summary>Memory of the container, as Kubernetes writes quantities.</summary>
+    /// <summary>The container's memory limit, as a Kubernetes quantity.</summary>
     public string Memory { get; init; } = ValidatorMemory.Default;
 
     /// <summary>Arguments of agave-validator, such as entrypoints and vote account. They come last, and replace Slipway's own.</summary>
@@ -156,9 +174,9 @@ public sealed record ValidatorRequest
     /// <summary>Names of Secrets in the validator's namespace; each of their keys becomes an environment variable.</summary>
     public IReadOnlyList<string> EnvironmentSecrets { get; init; } = [];
 
-    /// <summary>Kubelet fills these variables into the arguments, which have them as <c>$(NAME)</c>.</summary>
+    /// <summary>The variables that the kubelet expands in the arguments, where they appear as <c>$(NAME)</c>.</summary>
     internal IReadOnlyCollection<string> LateVariables { get; init; } = [];
 
-    /// <summary>An unknown version is taken for the newest of 4.</summary>
+    /// <summary>True if Agave has at least this version. An unknown version is assumed to be the newest 4.x release.</summary>
     internal bool IsAtLeast(int major, int minor) => Version?.IsAtLeast(major, minor) != false;
 }

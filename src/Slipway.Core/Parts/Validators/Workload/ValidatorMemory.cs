@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>The memory of a validator's container. It is a hard limit, and the page cache of its disks counts against it.</summary>
+/// <summary>
+/// Calculates the memory limit of a validator's container. It is a hard limit, which includes the page cache of its disks.
+/// </summary>
 internal static class ValidatorMemory
 {
-    /// <summary>What a machine with 256 GiB gets; for where the machine is not known.</summary>
+    /// <summary>The limit for a machine with 256 GiB, used if the machine's memory is unknown.</summary>
     public const string Default = "230Gi";
 
     private const long MibPerGib = 1024;
@@ -26,9 +28,12 @@ internal static class ValidatorMemory
         ("", 1),
     ];
 
-    /// <summary>Another kernel reports a little more or less memory, which is not worth a restart.</summary>
-    /// <param name="machineMib">Null while it is not known.</param>
-    /// <param name="present">What the validator has; null for a new one.</param>
+    /// <summary>
+    /// Returns the limit for this machine, but keeps a current limit that is within 2%. Kernels report slightly different amounts of
+    /// memory, which is not worth a restart.
+    /// </summary>
+    /// <param name="machineMib">The machine's memory in MiB; null if unknown.</param>
+    /// <param name="present">The validator's current limit; null for a new validator.</param>
     public static string Follow(NodeSpec node, long? machineMib, string? present)
     {
         if (machineMib is not { } mib || Choose(node, mib) is not { } chosen)
@@ -51,7 +56,7 @@ internal static class ValidatorMemory
             : null;
     }
 
-    /// <summary>One spelling for each amount: the API server stores 1024Gi as 1Ti.</summary>
+    /// <summary>Normalizes a quantity for comparison, because the API server stores 1024Gi as 1Ti.</summary>
     public static string Canonical(string quantity)
     {
         if (ToBytes(quantity) is not { } bytes)
@@ -63,9 +68,12 @@ internal static class ValidatorMemory
         return string.Create(CultureInfo.InvariantCulture, $"{bytes / size}{unit}");
     }
 
-    /// <summary>Leaves a tenth of the machine to the system and other pods. Huge pages are no memory to Kubernetes.</summary>
-    /// <param name="machineMib">All memory of the machine, huge pages included, as the capacity of its Node gives it.</param>
-    /// <returns>As Kubernetes writes quantities; null when less than 1 GiB is left.</returns>
+    /// <summary>
+    /// Chooses a limit that leaves a tenth of the memory to the system and other pods. Huge pages are subtracted, because Kubernetes
+    /// accounts for them separately.
+    /// </summary>
+    /// <param name="machineMib">The machine's total memory, including huge pages, from the capacity of its Node.</param>
+    /// <returns>A Kubernetes quantity; null if less than 1 GiB is left.</returns>
     public static string? Choose(NodeSpec node, long machineMib)
     {
         var pages = node.Layout?.HugePages;

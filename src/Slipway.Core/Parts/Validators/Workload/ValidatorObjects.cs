@@ -6,33 +6,35 @@ using Slipway.Core.Daemon;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The Kubernetes objects of the spec's validators: for each node the StatefulSet that 'validator manifest' would print, with a pod that
-/// asks its record whether it is the holder.
+/// Creates the Kubernetes objects of the spec's validators. Each node gets the StatefulSet that 'validator manifest' would print, except
+/// that the pod reads its holder record to choose its identity.
 /// </summary>
 internal static class ValidatorObjects
 {
     public const string Container = "validator";
 
     /// <summary>
-    /// This annotation changes when the settings of a template do, and never with its scripts alone. A pod that has another value than its
-    /// template is due for a restart.
+    /// The annotation that changes with a template's settings, but not with its scripts alone. A pod whose value differs from its
+    /// template's needs a restart.
     /// </summary>
     public const string Checksum = "slipway.dev/checksum";
 
-    /// <summary>This annotation is the hash of the template without its scripts. Templates of format 4 lack it.</summary>
+    /// <summary>The annotation with the hash of the template without its scripts. Templates from state format 4 lack it.</summary>
     private const string SettingsChecksum = "slipway.dev/settings";
 
-    /// <summary>Of <see cref="ValidatorSettings.Rest"/>.</summary>
+    /// <summary>The annotation with the hash of <see cref="ValidatorSettings.Rest"/>.</summary>
     public const string RestChecksum = "slipway.dev/rest";
 
     public static bool IsChecksum(string annotation) => annotation is Checksum or SettingsChecksum or RestChecksum;
 
-    /// <summary>In plans. With a slash, which no node's name has.</summary>
+    /// <summary>Returns the validator's target name in plans. The slash keeps it distinct from any node's name.</summary>
     public static string TargetOf(string validator) => $"validator/{validator}";
 
     public static ManifestId SecretOf(ValidatorSpec validator) => new("v1", "Secret", validator.Namespace, validator.Secret);
 
-    /// <summary>The ConfigMap that revokes the records of earlier terms. A pod reads it before its record.</summary>
+    /// <summary>
+    /// Creates the ConfigMap with the current term, which revokes holder records from earlier terms. A pod checks it at startup.
+    /// </summary>
     public static Manifest Term(string validator, string ns, long term) =>
         PolicyJson.Object(
             "v1",
@@ -46,8 +48,10 @@ internal static class ValidatorObjects
             ForcesConflicts = true,
         };
 
-    /// <summary>Creates the StatefulSet that a node is to have.</summary>
-    /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>
+    /// <summary>Creates the desired StatefulSet for a node.</summary>
+    /// <param name="live">
+    /// The deployed member, or null. Its immutable selector is kept, and so is its checksum if the settings are unchanged.
+    /// </param>
     public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
     {
         var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
@@ -66,18 +70,18 @@ internal static class ValidatorObjects
         PodPatch.Apply(template["metadata"]!.AsObject(), new JsonObject { ["annotations"] = checksums });
         return set;
 
-        // The checksum of format 4 is the hash of the whole template, with the scripts of that release.
+        // In state format 4, the checksum is the hash of the whole template, including that release's scripts.
         bool HasSameSettings(PodView? other) =>
             other is not null && (other.FindAnnotation(SettingsChecksum) == settings || other.Checksum == HashWithScriptsOf(other));
 
-        // The user's patch comes last, so a probe of their own counts as a setting.
+        // The user's patch is applied last, so a custom probe counts as a setting.
         string HashWithScriptsOf(PodView? other)
         {
             var copy = template.DeepClone().AsObject();
             CopyScripts(other?.Spec, copy["spec"]!);
             if (new AgaveArguments(spec, node, request).DisablesZeroCopy)
             {
-                // This option only protects the next start, so it is no reason to restart a client that runs.
+                // This option only protects the next start, so adding it must not restart a running client.
                 PodJson.FindContainer(copy["spec"])!["args"]!.AsArray().RemoveAll(word => $"{word}" == AgaveOption.NoXdpZeroCopy);
             }
 
@@ -126,7 +130,8 @@ internal static class ValidatorObjects
     }
 
     /// <summary>
-    /// Gives a pod the scripts of another one, or none. The start script's arguments stay, since no other field names the CPUs to avoid.
+    /// Copies the scripts from another pod, or clears them if that pod is null. The start script's arguments are kept, because no other
+    /// field lists the CPUs to avoid.
     /// </summary>
     private static void CopyScripts(JsonNode? from, JsonNode to)
     {

@@ -3,22 +3,24 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>The pod of a validator. It has the limits of open files and locked memory from the node's machine config.</summary>
+/// <summary>Builds a validator's pod spec. The limits for open files and locked memory come from the node's machine config.</summary>
 internal static class ValidatorPod
 {
     public const string DiskCheck = "check-disks";
 
     private const string Keys = "keys";
 
-    /// <summary>The pod's status then has the last lines of a container that failed, and 'slipway status' shows the very last.</summary>
+    /// <summary>
+    /// Makes Kubernetes copy a failed container's last log lines into the pod's status. 'slipway status' shows the last line.
+    /// </summary>
     private const string LogAsReason = "FallbackToLogsOnError";
 
-    /// <summary>Agave writes its accounts index before it ends, which takes minutes.</summary>
+    /// <summary>The termination grace period. Agave writes its accounts index before it exits, which takes minutes.</summary>
     private const int SecondsToEnd = 600;
 
     /// <summary>
-    /// Kubernetes would tolerate these for 5 minutes only, and then restart a healthy validator whose node has merely lost the API. The pod
-    /// can run on no other node, so an eviction gains nothing.
+    /// Taints that the pod tolerates indefinitely. By default, Kubernetes evicts a pod after 5 minutes, which would restart a healthy
+    /// validator whose node has only lost its connection to the API. Eviction gains nothing, because the pod cannot run on another node.
     /// </summary>
     private static readonly string[] s_lostNodeTaints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
@@ -33,7 +35,7 @@ internal static class ValidatorPod
             ["automountServiceAccountToken"] = false,
             ["enableServiceLinks"] = false,
             ["terminationGracePeriodSeconds"] = SecondsToEnd,
-            // Talos mounts data disks for root alone, and capabilities reach no other user.
+            // Talos mounts data disks for root only, and added capabilities are effective only for root.
             ["securityContext"] = new JsonObject { ["runAsUser"] = 0 },
             ["initContainers"] = new JsonArray(
                 new JsonObject
@@ -42,8 +44,8 @@ internal static class ValidatorPod
                     ["image"] = request.Image,
                     ["command"] = ValidatorVolumes.Check(volumes),
                     ["terminationMessagePolicy"] = LogAsReason,
-                    // Limits keep the pod Guaranteed. With whole CPUs, a kubelet with full-pcpus-only would count them as taken when it
-                    // comes to the validator, and refuse the pod (SMTAlignmentError).
+                    // Limits keep the pod Guaranteed. The CPU limit is fractional because a kubelet with full-pcpus-only would still count
+                    // whole CPUs as allocated when it admits the validator, and reject the pod (SMTAlignmentError).
                     ["resources"] = new JsonObject
                     {
                         ["limits"] = new JsonObject { ["cpu"] = "500m", ["memory"] = "128Mi" },
@@ -68,7 +70,7 @@ internal static class ValidatorPod
         };
     }
 
-    /// <summary>How many CPUs the pod has for itself; 0 when it shares all.</summary>
+    /// <summary>Returns the number of the pod's exclusive CPUs; 0 if it shares all CPUs.</summary>
     public static int OwnCpus(NodeSpec node) =>
         node.Layout?.Cpus is { } cpus ? ValidatorCpus.Count(cpus.Workload, cpus.WholeCores, cpus.ForOtherPods) : 0;
 
@@ -85,7 +87,7 @@ internal static class ValidatorPod
             ["terminationMessagePolicy"] = LogAsReason,
             ["resources"] = new JsonObject { ["limits"] = Limits(node, request) },
             ["securityContext"] = Security(Capabilities(node.Client)),
-            // No probe for liveness: a restart would throw away the hours in which a validator catches up.
+            // There is no liveness probe, because a restart would discard hours of catching up.
             ["readinessProbe"] = Readiness(spec.Policies.Rpc.First),
             ["volumeMounts"] = PolicyJson.List([
                 new JsonObject
@@ -137,11 +139,16 @@ internal static class ValidatorPod
             ["timeoutSeconds"] = 10,
         };
 
-    /// <summary>Only then may a start depend on CoreDNS; otherwise the node's own resolver finds the entrypoints.</summary>
+    /// <summary>
+    /// True if an argument or variable refers to a Kubernetes Service. Only such a pod uses CoreDNS; other pods resolve the entrypoints
+    /// through the node's resolver.
+    /// </summary>
     private static bool NamesService(ValidatorRequest request) =>
         request.Arguments.Concat(request.Environment.Values).Any(text => text.Contains(".svc", StringComparison.Ordinal));
 
-    /// <summary>Limits without requests: Kubernetes takes them for both, and only then gives the pod CPUs of its own.</summary>
+    /// <summary>
+    /// Creates limits without requests. Kubernetes then sets the requests equal to the limits, which exclusive CPUs require.
+    /// </summary>
     private static JsonObject Limits(NodeSpec node, ValidatorRequest request)
     {
         var limits = new JsonObject();
@@ -169,13 +176,16 @@ internal static class ValidatorPod
     }
 
     /// <summary>
-    /// SYS_NICE for the priorities of its threads; the others for sockets of AF_XDP and the program that feeds them (docs.anza.xyz:
-    /// operations/running-with-af-xdp).
+    /// Lists the required capabilities: SYS_NICE for thread priorities, and the others for AF_XDP sockets and their XDP program
+    /// (docs.anza.xyz: operations/running-with-af-xdp).
     /// </summary>
     private static string[] Capabilities(ValidatorClient client) =>
         client == ValidatorClient.AgaveXdp ? ["SYS_NICE", "NET_ADMIN", "NET_RAW", "BPF", "PERFMON"] : ["SYS_NICE"];
 
-    /// <summary>The seccomp profile is in talos-patches: containerd's own refuses io_uring, and Agave does not start without it.</summary>
+    /// <summary>
+    /// Creates the security context, with the seccomp profile from talos-patches. containerd's default profile blocks io_uring, which Agave
+    /// needs in order to start.
+    /// </summary>
     private static JsonObject Security(string[] capabilities)
     {
         var rights = new JsonObject { ["drop"] = PolicyJson.Texts("ALL") };

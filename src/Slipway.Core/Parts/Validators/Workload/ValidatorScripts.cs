@@ -6,26 +6,27 @@ namespace Slipway.Core.Validators;
 /// </summary>
 internal static class ValidatorScripts
 {
-    /// <summary>At the end of an argument, these stand for the first and the last CPU that the pod has.</summary>
+    /// <summary>Placeholders at the end of an argument, which the start script replaces with the pod's first and last CPU.</summary>
     public const string PohCpu = "@POH_CPU@",
         XdpCpu = "@XDP_CPU@";
 
-    /// <summary>Shreds of the next few slots are there before they are replayed.</summary>
+    /// <summary>The lag that still counts as caught up. The shreds of the next few slots always arrive before they are replayed.</summary>
     public const int MaxSlotsBehind = 16;
 
-    /// <summary>Between the probe's two readings of the slot: longer than the four slots of a leader that is absent.</summary>
+    /// <summary>The pause between the probe's two slot readings. It is longer than the four slots of an absent leader.</summary>
     public const int SecondsToAdvance = 2;
 
     /// <summary>
-    /// For <c>sh -c</c>, with the ledger's folder, the CPUs to avoid, and Agave's arguments. Kubelet picks a pod's CPUs only when it
-    /// starts. The shell stays the first process: Agave has no handler for SIGTERM, so it would never get one there. A preStop hook would
-    /// not do, because only kubelet runs it, and not when the container runtime is told to stop the pod.
+    /// The start script for <c>sh -c</c>. Its arguments are the ledger directory, the CPUs to avoid, and Agave's arguments. It fills in the
+    /// CPUs, which the kubelet assigns only when the pod starts. The shell stays PID 1, because Agave has no SIGTERM handler and would
+    /// never receive the signal as PID 1. A preStop hook is not enough, because it does not run when the pod is stopped directly through
+    /// the container runtime.
     /// </summary>
     public static string Start { get; } = ScriptFiles.Read("start.sh");
 
     /// <summary>
-    /// For <c>bash -c</c>, with the RPC's port, the most slots behind and the seconds to advance. It follows <see cref="CatchUp"/>.
-    /// Kubernetes shows the output in the pod's events.
+    /// The readiness probe for <c>bash -c</c>, which applies the rule of <see cref="CatchUp"/>. Its arguments are the RPC port, the maximum
+    /// lag in slots, and the seconds between two readings. Kubernetes shows its output in the pod's events.
     /// </summary>
     public static string Ready { get; } = ScriptFiles.Read("ready.sh");
 }

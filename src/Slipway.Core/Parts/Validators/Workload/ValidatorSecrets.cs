@@ -2,7 +2,9 @@ using Slipway.Core.Support;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Says which of a validator's settings may hold a secret: all that are not known to be harmless.</summary>
+/// <summary>
+/// Decides which of a validator's settings may contain a secret. A setting counts as secret unless it is known to be harmless.
+/// </summary>
 internal static class ValidatorSecrets
 {
     private const string HarmlessFields =
@@ -10,17 +12,17 @@ internal static class ValidatorSecrets
         + "envFrom labels nodeSelector affinity priorityClassName runtimeClassName serviceAccountName schedulerName dnsPolicy "
         + "dnsConfig hostAliases hostPath emptyDir configMap secret projected persistentVolumeClaim terminationMessagePolicy tolerations";
 
-    /// <summary>A shorter value is no password, and would turn up in an argument by chance.</summary>
+    /// <summary>A shorter value is unlikely to be a password, and could appear in an argument by chance.</summary>
     private const int Shortest = 6;
 
-    /// <summary>Any part of a URL may be a key.</summary>
+    /// <summary>True if the text contains a URL, any part of which may be an API key.</summary>
     public static bool IsInText(string text) => text.Contains("://", StringComparison.Ordinal);
 
     public static bool IsInVariable(string name, string value) => name != "RUST_LOG" || IsInText(value);
 
     public static bool IsKnown(AgaveOption option) => option.IsKnown || ClientBuild.AllOptions.ContainsKey(option.Name);
 
-    /// <param name="variables">Those that the option's values may be made of.</param>
+    /// <param name="variables">The variables that may have been expanded into the option's values.</param>
     public static bool IsInOption(AgaveOption option, IEnumerable<KeyValuePair<string, string>> variables)
     {
         var values = string.Join(' ', option.Values);
@@ -29,7 +31,7 @@ internal static class ValidatorSecrets
             && (!IsKnown(option) || IsInText(values) || secrets.Any(one => values.Contains(one.Value, StringComparison.Ordinal)));
     }
 
-    /// <summary>Masks the secrets of a pod's settings in its client's log, and all that has the form of a secret.</summary>
+    /// <summary>Masks the pod's secret settings in its client's log, and anything else that looks like a secret.</summary>
     public static string MaskLog(string log, PodView pod)
     {
         var secrets = PodJson
@@ -39,7 +41,7 @@ internal static class ValidatorSecrets
             .Select(one => PodVariables.Unescape(one.FieldText("value")))
             .Concat(pod.Options.Where(option => IsInOption(option, [])).SelectMany(option => option.Values));
 
-        // At its start the client lists its arguments, one a line and in quotes, with the values of Secrets filled in.
+        // At startup the client logs its arguments, quoted and one per line, including the values from Secrets.
         log = string.Join('\n', log.Split('\n').Where(line => !line.StartsWith("        \"", StringComparison.Ordinal)));
         foreach (var secret in secrets.Where(one => one.Length >= Shortest).OrderByDescending(one => one.Length))
         {
@@ -49,8 +51,8 @@ internal static class ValidatorSecrets
         return SecretPatterns.Mask(log);
     }
 
-    /// <summary>Tells whether the values in and below a field of a pod are shown. The outermost field that says so decides.</summary>
-    /// <returns>Null where it does not say: then numbers and booleans are shown, and texts are not.</returns>
+    /// <summary>Decides whether the values in and below a pod field may be shown. The outermost field with a decision applies.</summary>
+    /// <returns>Null if this field does not decide. By default, numbers and booleans are shown, and strings are hidden.</returns>
     public static bool? ShowsField(string key) =>
         key switch
         {

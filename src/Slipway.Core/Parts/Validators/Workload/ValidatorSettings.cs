@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Compares the pod templates of a validator in the words of the spec: image, arguments, variables, memory and Secret.</summary>
+/// <summary>Compares a validator's pod templates in terms of the spec's keys: image, arguments, variables, memory and secret.</summary>
 internal static class ValidatorSettings
 {
     public static IReadOnlyList<ConfigChange> Compare(JsonNode? live, JsonNode wanted)
@@ -37,7 +37,7 @@ internal static class ValidatorSettings
             After = after,
         };
 
-    /// <summary>The template without the settings that have a word in the spec.</summary>
+    /// <summary>Returns a copy of the template without the settings that have their own key in the spec.</summary>
     public static JsonNode Rest(JsonNode template)
     {
         var rest = template.DeepClone();
@@ -64,7 +64,7 @@ internal static class ValidatorSettings
         return rest;
     }
 
-    /// <param name="template">Or a whole pod.</param>
+    /// <param name="template">A pod template or a pod.</param>
     public static string? FindImage(JsonNode? template) => PodJson.FindContainer(template?["spec"])?["image"]?.ToString();
 
     public static string? FindMemory(JsonNode? template) => Limits(PodJson.FindContainer(template?["spec"]))?["memory"]?.ToString();

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// A validator's data disks in its pod, by hostPath. Local PersistentVolumes would add nothing: the pod is bound to its node anyway, and
-/// its namespace has to allow the host's network, which includes hostPath.
+/// Mounts a validator's data disks into its pod with hostPath. Local PersistentVolumes would add nothing: the pod is already bound to its
+/// node, and a namespace that allows host networking also allows hostPath.
 /// </summary>
 internal static class ValidatorVolumes
 {
@@ -12,7 +12,7 @@ internal static class ValidatorVolumes
 
     public const string Accounts = "accounts";
 
-    /// <summary>In the container: a folder for each volume.</summary>
+    /// <summary>The directory in the container under which each volume is mounted.</summary>
     public const string Folder = "/data";
 
     private static readonly string[] s_names = [Ledger, Accounts, "snapshots"];
@@ -25,7 +25,7 @@ internal static class ValidatorVolumes
         new()
         {
             ["name"] = name,
-            // Without the folder the pod waits, instead of filling the system disk.
+            // If the directory is missing, the pod waits instead of filling the system disk.
             ["hostPath"] = new JsonObject { ["path"] = $"{DataDiskSpec.MountPoint}/{name}", ["type"] = "Directory" },
         };
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// A work pod runs one program on a stopped validator's disks. It has the validator's image, limits and rights, but no Secret, no sidecar,
-/// and no label that a Service selects. Its name is fixed, so a node has one at most.
+/// A pod that runs one program on a stopped validator's disks. It has the validator's image, limits and security context, but no Secrets,
+/// sidecars or labels that a Service selects. Its name is fixed, so each node has at most one work pod.
 /// </summary>
 internal static class WorkPod
 {
@@ -18,7 +18,7 @@ internal static class WorkPod
 
     public static ManifestId IdOf(SetView set) => new("v1", "Pod", set.Id.Namespace, $"{set.Id.Name}-work");
 
-    /// <param name="node">Its name in Kubernetes. The pod does not pass the scheduler, so it also runs on a node that is cordoned.</param>
+    /// <param name="node">The Node's name. The pod bypasses the scheduler, so it also runs on a cordoned node.</param>
     public static Manifest Create(SetView set, string node, IReadOnlyList<string> command)
     {
         var spec = set.Template.Spec!.DeepClone().AsObject();
@@ -45,7 +45,7 @@ internal static class WorkPod
         spec["automountServiceAccountToken"] = false;
         spec["terminationGracePeriodSeconds"] = SecondsToEnd;
 
-        // Kubernetes deletes the pod with its owner, so it does not outlast a validator that is retired.
+        // Kubernetes deletes the pod with its owner, so the pod does not outlive a retired validator.
         var owner = new JsonObject
         {
             ["apiVersion"] = set.Id.ApiVersion,
@@ -58,10 +58,10 @@ internal static class WorkPod
         return pod;
     }
 
-    /// <summary>Tells whether the pod may still write to the disks.</summary>
+    /// <summary>True if the pod may still write to the disks.</summary>
     public static bool IsActive(PodView? pod) => pod is { HasFinished: false };
 
-    /// <summary>Tells whether an interrupted run has left this pod with the same command, which is then not started again.</summary>
+    /// <summary>True if an interrupted run left this pod behind with the same command, so the command need not be started again.</summary>
     public static bool CanResume(PodView? pod, SetView set, IReadOnlyList<string> command) =>
         pod is { Phase: not PodPhase.Failed, IsEnding: false }
         && pod.Spec.FieldItems("containers").FirstOrDefault() is { } container
@@ -70,7 +70,7 @@ internal static class WorkPod
 
     public static bool HasStarted(PodView pod) => pod.Containers.Any(one => one.IsRunning == true || one.ExitCode is not null);
 
-    /// <returns>Why the program has failed or will not start; null while there is no such sign.</returns>
+    /// <returns>Why the program failed or cannot start; null if the pod shows no failure.</returns>
     public static string? FindFailure(PodView pod)
     {
         foreach (var container in pod.InitContainers.Concat(pod.Containers))

@@ -4,22 +4,22 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Copies the end of a client's log into the run's folder before its pod is deleted. A failure to do so is ignored.</summary>
+/// <summary>Saves the end of a client's log in the run's directory before its pod is deleted. Failures are ignored.</summary>
 internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
-    /// <summary>A backtrace and the lines of other threads follow a panic.</summary>
+    /// <summary>Large enough to include a panic, which is followed by a backtrace and by the output of other threads.</summary>
     private const int MaxLines = 1000;
 
     private const int LongestLine = 1000;
 
     private const int LongestCause = 400;
 
-    /// <summary>A failover waits for the log.</summary>
+    /// <summary>Short, because a failover waits until the log is saved.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1.5);
 
     public static ClientLogKeeper For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
 
-    /// <summary>Keeps the log of a member that has failed, whether or not its pod's status shows that yet.</summary>
+    /// <summary>Saves the log of a failed member, even if its pod's status does not show the failure yet.</summary>
     /// <returns>The cause of the client's last crash; null when the log names none.</returns>
     public async Task<string?> KeepAsync(PairMember member, CancellationToken cancellationToken) =>
         member is { IsOutOfReach: false, Pod: { } pod }
@@ -59,7 +59,7 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
             ReadAsync(set, isPrevious: false, cancellationToken)
         );
 
-        // Between two starts kubelet gives the same log twice.
+        // While the container waits to restart, the kubelet returns the same text as the previous and the current log.
         var logs = both.Where(text => text.Length > 0).Distinct().Select(text => ValidatorSecrets.MaskLog(text, pod)).ToList();
         if (logs.Count == 0)
         {

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Asks Kubernetes for the objects of validators.</summary>
+/// <summary>Reads validator objects from Kubernetes and runs commands in validator pods.</summary>
 internal static class LiveValidators
 {
     extension(ICluster kubernetes)
@@ -27,7 +27,10 @@ internal static class LiveValidators
         public async Task<KubernetesNode?> FindNodeAsync(string node, CancellationToken cancellationToken) =>
             (await kubernetes.NodesAsync(cancellationToken)).FirstOrDefault(known => known.Name == node);
 
-        /// <summary>Kubelet tells of it only in an event. The pod's status says no more than that its containers are being made.</summary>
+        /// <summary>
+        /// Finds a Secret that the pod needs but that does not exist. The kubelet reports this only in an event, while the pod's status
+        /// just says that its containers are being created.
+        /// </summary>
         public async Task<ManifestId?> FindMissingSecretAsync(SetView set, CancellationToken cancellationToken)
         {
             foreach (var secret in set.Secrets)

@@ -2,12 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This reader follows a log on one node. After a lost connection or a restart it goes on behind the last line.</summary>
+/// <summary>Follows a pod's log on one node. After a lost connection or a restart, it resumes after the last line that it read.</summary>
 internal sealed class PodLog(ICluster kubernetes, LogQuery query)
 {
     private string? _lastTime;
 
-    /// <summary>Reads the log of the validator, of an init container that holds it up, or of the program that works on its disks.</summary>
+    /// <summary>
+    /// Reads the validator's log. Falls back to the init container that blocks its start, or to the work pod that uses its disks.
+    /// </summary>
     public async IAsyncEnumerable<string> ReadValidatorAsync(SetView set, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
@@ -52,7 +54,7 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
             var line = lines.Current;
             if (line.Split(' ', 2) is not [[>= '0' and <= '9', ..] time, var text])
             {
-                // Kubelet writes its own errors into the stream, without a time.
+                // The kubelet writes its own errors into the stream, without a timestamp.
                 yield return line;
             }
             else if (string.CompareOrdinal(time, known) > 0)

@@ -1,11 +1,11 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>Reads the shell scripts of this folder, which are part of the assembly.</summary>
+/// <summary>Reads the shell scripts in this folder, which are embedded in the assembly.</summary>
 internal static class ScriptFiles
 {
     /// <summary>
-    /// Returns a script as one argument for <c>sh -c</c>. The image has none of these files, so a line <c>. NAME.sh</c> is replaced by that
-    /// script. Comments on lines of their own and empty lines are left out, because a command for a pod travels in a URL.
+    /// Returns a script as one argument for <c>sh -c</c>. Each line <c>. NAME.sh</c> is replaced by that script, because the image does not
+    /// contain these files. Comment lines and empty lines are removed, because an exec command is sent in a URL.
     /// </summary>
     public static string Read(string name)
     {
