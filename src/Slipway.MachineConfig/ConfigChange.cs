@@ -23,33 +23,33 @@ public sealed record ConfigChange
     /// <summary>The name in <see cref="Document"/>, such as <c>enp1s0</c>; null if the document has no name.</summary>
     internal string? DocumentName => Document.Split('/', 2).ElementAtOrDefault(1);
 
-    /// <summary>For a change of a Kubernetes object, whose document is <c>Kind/namespace/name</c>: the object's name.</summary>
+    /// <summary>The name of the changed Kubernetes object, when the document has the form <c>Kind/namespace/name</c>.</summary>
     internal string? ObjectName => DocumentName?.Split('/')[^1];
 
     /// <summary>True if the change is in the <c>v1alpha1</c> document.</summary>
     internal bool IsInLegacyDocument => Document == ConfigDocument.LegacyKind;
 
-    /// <summary>Dotted path inside the document; empty when the whole document came or went.</summary>
+    /// <summary>Dotted path inside the document; empty when the whole document was added or removed.</summary>
     public required string Path { get; init; }
 
-    /// <summary>One line, redacted; null when added.</summary>
+    /// <summary>The old value on one line, redacted; null when the value was added.</summary>
     public string? Before { get; init; }
 
-    /// <summary>One line, redacted; null when removed.</summary>
+    /// <summary>The new value on one line, redacted; null when the value was removed.</summary>
     public string? After { get; init; }
 
-    /// <summary>Among chart values and in Kubernetes objects: the text that <see cref="After"/> may cut or mask; else null.</summary>
+    /// <summary>The full text that <see cref="After"/> may truncate or mask. Set only for chart values and Kubernetes objects.</summary>
     internal Sensitive? Text { get; init; }
 
     /// <summary>True when the same values are elsewhere in the other config: only the format differs.</summary>
     public bool IsMoved { get; init; }
 
     /// <summary>
-    /// Set when some of its settings only move between v1alpha1 and a document: the others, one by one. For display; rules read
-    /// <see cref="IsMoved"/>.
+    /// The settings that really change, when other settings of this change only move between v1alpha1 and a separate document. Used for
+    /// display; rules read <see cref="IsMoved"/>.
     /// </summary>
     internal IReadOnlyList<ConfigChange>? Unmoved { get; init; }
 
-    /// <summary>The plan's note on this change, such as <c>tried for 1m first</c>; null when nothing.</summary>
+    /// <summary>The plan's note on this change, such as <c>tried for 1m first</c>; null if there is no note.</summary>
     public string? Note { get; init; }
 }

@@ -6,8 +6,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig;
 
 /// <summary>
-/// Compares machine configs as Talos decodes them: key order, quotes, comments and the order of documents do not count, and
-/// what is empty equals what is absent where Talos cannot tell them apart.
+/// Compares machine configs as Talos decodes them. Key order, quotes, comments and document order are ignored, and an empty value equals a
+/// missing value wherever Talos does not distinguish them.
 /// </summary>
 /// <example>
 /// Lists what differs between two configs:
@@ -23,16 +23,17 @@ namespace Slipway.MachineConfig;
 public static class ConfigDiff
 {
     /// <summary>
-    /// The changes that turn <paramref name="before"/> into <paramref name="after"/>: documents in the order of the first config, then new
-    /// ones; inside a document in the order of its fields. Secrets are <c>***</c>, also where they differ.
+    /// Returns the changes that turn <paramref name="before"/> into <paramref name="after"/>. Documents follow the order of the first
+    /// config, with added documents last; changes within a document follow its field order. Secrets appear as <c>***</c>, even when they
+    /// differ.
     /// </summary>
-    /// <exception cref="BadInputException">The texts differ, and one of them is no machine config.</exception>
+    /// <exception cref="BadInputException">The texts differ, and one of them is not a machine config.</exception>
     public static IReadOnlyList<ConfigChange> Between(string before, string after) => [.. Compare(before, after).Select(one => one.Change)];
 
     /// <summary>The changes of <see cref="Between"/>, each with its values in full.</summary>
     internal static IReadOnlyList<ChangedNode> Compare(string before, string after)
     {
-        // Most nodes report the text that they were sent, which needs no parsing.
+        // Most nodes report exactly the text that was applied, so parsing can be skipped.
         if (before == after)
         {
             return [];

@@ -8,13 +8,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig;
 
 /// <summary>
-/// Writes the patches that turn one machine config into another. Talos' merge never empties a value, and its lists grow: what changes is
-/// deleted by a first patch and set by a second.
+/// Writes the patches that turn one machine config into another. A Talos merge never clears a value and appends to lists, so a first patch
+/// deletes the changed values and a second patch sets them.
 /// </summary>
 public static class ConfigPatchWriter
 {
-    /// <returns>At most two patches, to be applied in their order. Empty when the configs mean the same to Talos.</returns>
-    /// <exception cref="BadInputException">One of the texts is no machine config.</exception>
+    /// <returns>At most two patches, to be applied in order. Empty when Talos treats the configs as equal.</returns>
+    /// <exception cref="BadInputException">One of the texts is not a machine config.</exception>
     public static IReadOnlyList<Sensitive> Between(string before, string after, ReleaseVersion talos)
     {
         var right = MachineConfigText.ParseOrThrow("after", after).ToDictionary(document => document.Identity);
@@ -26,7 +26,7 @@ public static class ConfigPatchWriter
             var set = new YamlMappingNode();
             if (right.Remove(document.Identity, out var counterpart))
             {
-                // Up to 1.11 Talos finds nothing to delete inside maps without a type.
+                // Talos 1.11 and earlier cannot delete keys inside untyped maps.
                 new Writer(FindsAll: talos.IsAtLeast(1, 12)).Maps(
                     TalosTypes.Talos.Document(document.Kind),
                     document.Root,
@@ -88,7 +88,7 @@ public static class ConfigPatchWriter
                 return;
             }
 
-            // A patch that names a struct takes away what it does not repeat.
+            // Talos clears these fields when a patch contains the struct but omits them, so the patch repeats them.
             foreach (var (name, _) in type.Struct?.Losing ?? [])
             {
                 if (set.Find(name) is null && after.Find(name) is { } kept && !kept.IsNil())

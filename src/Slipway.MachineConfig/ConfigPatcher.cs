@@ -8,9 +8,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig;
 
 /// <summary>
-/// Patches machine configs as Talos does (pkg/machinery/config/configpatcher): strategic merge patches document by document,
-/// RFC 6902 patches on configs of one document. Input that Talos cannot decode is an error, in the config as in the patches. Key order and
-/// quotes survive, comments do not. Note that lists grow: a patch applied twice is not the same as once.
+/// Patches machine configs as Talos does (pkg/machinery/config/configpatcher). Strategic merge patches apply per document; RFC 6902 patches
+/// apply only to single-document configs. A config or patch that Talos cannot decode is an error. Key order and quotes are preserved, but
+/// comments are not. Patches append to lists, so they are not idempotent.
 /// </summary>
 /// <example>
 /// Adds a kernel setting to a config:
@@ -24,11 +24,10 @@ namespace Slipway.MachineConfig;
 public static class ConfigPatcher
 {
     /// <summary>
-    /// Applies the patches in their order. Findings name the patch, or <paramref name="file"/> where the config itself is wrong.
+    /// Applies the patches in order. Each finding names the patch, or <paramref name="file"/> if the error is in the config itself.
     /// </summary>
     /// <param name="file">The config's name in findings.</param>
-    /// <param name="talos">The Talos that the config is for; null for the newest that is known. Fields of a newer one draw
-    /// warnings.</param>
+    /// <param name="talos">The target Talos version; null for the newest known version. Fields from a newer version cause warnings.</param>
     public static ConfigResult Apply(string file, string config, IReadOnlyList<PatchSource> patches, ReleaseVersion? talos = null)
     {
         var findings = new List<Diagnostic>();
@@ -42,9 +41,10 @@ public static class ConfigPatcher
         return new ConfigResult(HasErrors(findings) ? null : new Sensitive(MachineConfigText.Write(documents)), findings);
     }
 
-    /// <summary>The patched documents; of no use when there is an error among the findings.</summary>
-    /// <param name="sources">Gets the place of every value that a user wrote in a patch. When it knows the config as shared, that stays as
-    /// it is.</param>
+    /// <summary>Returns the patched documents, which are unusable if the findings contain an error.</summary>
+    /// <param name="sources">
+    /// Receives the source location of every value in a user's patch. Documents that it marks as shared are not modified.
+    /// </param>
     internal static IReadOnlyList<ConfigDocument> Apply(
         ReadConfig config,
         IReadOnlyList<PatchSource> patches,
@@ -74,8 +74,8 @@ public static class ConfigPatcher
     }
 
     /// <summary>
-    /// As <see cref="Apply(string, string, IReadOnlyList{PatchSource}, ReleaseVersion?)"/>, and then takes out of lists that are sets by
-    /// their nature what stands in them a second time: where Talos' patches make lists grow, the same patch twice is the patch once.
+    /// Calls <see cref="Apply(string, string, IReadOnlyList{PatchSource}, ReleaseVersion?)"/>, then removes duplicates from lists that
+    /// represent sets. Applying a patch twice therefore does not make those lists grow.
     /// </summary>
     public static ConfigResult ApplyOnce(string file, string config, IReadOnlyList<PatchSource> patches, ReleaseVersion? talos = null)
     {
@@ -92,7 +92,7 @@ public static class ConfigPatcher
 
     private static bool HasErrors(List<Diagnostic> findings) => findings.Exists(finding => finding.Severity == Severity.Error);
 
-    /// <summary>JSON patches go to configs of one document, and refuse any other.</summary>
+    /// <summary>Makes a single-document config safe to modify. Other configs need no copy, because JSON patches reject them.</summary>
     private static List<ConfigDocument> Owned(List<ConfigDocument> documents, SourceMap sources)
     {
         if (documents is [var only])
@@ -121,7 +121,7 @@ public static class ConfigPatcher
             return;
         }
 
-        // A JSON reader would take what a YAML reader refuses, and the result could not be read back.
+        // The JSON reader accepts characters that the YAML reader rejects, which would make the result unreadable.
         if (YamlCharacters.FirstProblem(patch.Name, patch.Text, YamlLimits.Default) is { } problem)
         {
             findings.Add(problem);
@@ -155,7 +155,7 @@ public static class ConfigPatcher
     }
 }
 
-/// <summary>A machine config that was patched, generated or rendered, or the findings that tell why there is none.</summary>
+/// <summary>A machine config that was patched, generated or rendered, or the findings that explain why that failed.</summary>
 /// <param name="Config">Multi-document YAML; null when <paramref name="Findings"/> has an error.</param>
 public sealed record ConfigResult(Sensitive? Config, IReadOnlyList<Diagnostic> Findings)
 {

@@ -15,8 +15,11 @@ namespace Slipway.MachineConfig;
 /// </example>
 public static class ConfigRedactor
 {
-    /// <summary>The config with <c>***</c> for all that is not known to be harmless; order and quotes stay, comments do not.</summary>
-    /// <exception cref="BadInputException">The text is no machine config, so what is secret in it cannot be told.</exception>
+    /// <summary>
+    /// Returns the config with <c>***</c> in place of every value that is not known to be safe. Order and quotes are preserved, but
+    /// comments are not.
+    /// </summary>
+    /// <exception cref="BadInputException">The text is not a machine config, so its secrets cannot be identified.</exception>
     public static string Redact(string config) =>
         MachineConfigText.Write(
             MachineConfigText
@@ -24,7 +27,7 @@ public static class ConfigRedactor
                 .Select(document => document with { Root = (YamlMappingNode)ShownField.Document(document.Kind).Mask(document.Root) })
         );
 
-    /// <summary>Any other YAML by the same rule, such as chart values.</summary>
+    /// <summary>Masks other YAML, such as chart values, by the same rule as a machine config.</summary>
     public static string RedactOther(string yaml) =>
         YamlText.Load("values", yaml, new List<Diagnostic>()) is [YamlMappingNode root]
             ? ConfigWriter.Write((YamlMappingNode)ShownField.Untyped.Mask(root))

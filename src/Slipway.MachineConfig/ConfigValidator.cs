@@ -8,8 +8,8 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.MachineConfig;
 
 /// <summary>
-/// Finds what a node of a given Talos version would refuse, before it is sent: Talos rejects a whole config for one unknown
-/// field. It knows names, versions and shapes; values are the node's to judge.
+/// Finds what a given Talos version would reject, before the config is sent: Talos rejects a whole config for one unknown field. Checks
+/// field names, version support and structure, and leaves checking values to the node.
 /// </summary>
 /// <example>
 /// Finds a misspelled field, and prints the right one:
@@ -21,7 +21,7 @@ namespace Slipway.MachineConfig;
 /// </example>
 public static class ConfigValidator
 {
-    /// <summary>All findings by line; empty for a config that the version takes as far as can be told.</summary>
+    /// <summary>Returns all findings, sorted by line; empty if nothing was found that this Talos version rejects.</summary>
     public static IReadOnlyList<Diagnostic> Validate(string file, string config, ReleaseVersion talos)
     {
         var findings = new List<Diagnostic>();
@@ -43,7 +43,7 @@ public static class ConfigValidator
         return Sorted(findings.Concat(Check(file, documents, talos)));
     }
 
-    /// <summary>The same of documents that were read already.</summary>
+    /// <summary>Validates documents that are already parsed.</summary>
     /// <param name="shared">The original config; its unchanged documents are already validated.</param>
     internal static IReadOnlyList<Diagnostic> Check(
         string file,
@@ -62,7 +62,7 @@ public static class ConfigValidator
             findings,
             sources
         );
-        // Every rule is asked, none stops at the first finding. Those that look at one document at a time skip what was validated before.
+        // All rules run, even after a finding. Rules that check one document at a time skip documents that are already validated.
         KnownKindsRule.Check(own);
         KnownFieldsRule.Check(own);
         WholeConfigRules.CheckControlPlaneOnly(context);

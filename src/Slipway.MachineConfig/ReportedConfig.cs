@@ -5,22 +5,24 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.MachineConfig;
 
-/// <summary>Judges a config that a machine reports, before anybody else reads it: the machine may be broken, or lie.</summary>
+/// <summary>Checks a config that a machine reports before other code reads it, because the machine may be broken or malicious.</summary>
 public static class ReportedConfig
 {
     /// <summary>
-    /// Twenty times what a node with many links has. Each is compared by itself: 100,000 would keep an operator waiting for a minute.
+    /// Twenty times the document count of a node with many links. Documents are compared one by one, so 100,000 would take a minute.
     /// </summary>
     private const int MaxDocuments = 2_000;
 
-    /// <summary>A message of the Talos API has at most 32 MiB, and a node's answer has the config twice: as protobuf and as YAML.</summary>
+    /// <summary>
+    /// A Talos API message is limited to 32 MiB, and a node's response contains the config twice: as protobuf and as YAML.
+    /// </summary>
     private const int MaxMessageBytes = 15 * 1024 * 1024;
 
     private const int MaxValues = 100_000;
 
     private static readonly YamlLimits s_limits = new() { Nodes = MaxValues };
 
-    /// <summary>Why the text is no machine config, or too large for one; null when it can be read.</summary>
+    /// <summary>Returns why the text is not a machine config or is too large; null when it is readable.</summary>
     public static string? Problem(string config)
     {
         var findings = new List<Diagnostic>();
@@ -35,8 +37,8 @@ public static class ReportedConfig
     }
 
     /// <summary>
-    /// The same for a config that is yet to be sent: a node that has it could not be planned for or rolled back. Usual configs are too
-    /// short to pass a limit, and are not parsed again: a value takes at least two characters.
+    /// Checks the size limits before a config is sent, because a node with an oversized config could not be planned or rolled back. Typical
+    /// configs are too short to exceed a limit (a value takes at least two characters) and are not parsed again.
     /// </summary>
     internal static string? FindExcess(string config) =>
         config.Length > MaxMessageBytes / 4 && Encoding.UTF8.GetByteCount(config) > MaxMessageBytes

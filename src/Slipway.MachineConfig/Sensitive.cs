@@ -1,8 +1,8 @@
 namespace Slipway.MachineConfig;
 
 /// <summary>
-/// Text that must not reach a log, a plan, a diff or an exception. Redaction is by type: whatever prints a value prints
-/// <c>***</c>, and only a caller that says <see cref="Reveal"/> gets the text.
+/// Text that must not reach a log, a plan, a diff or an exception. The value always prints as <c>***</c>; only <see cref="Reveal"/> returns
+/// the text.
 /// </summary>
 public sealed class Sensitive(string text) : IEquatable<Sensitive>
 {
@@ -11,7 +11,7 @@ public sealed class Sensitive(string text) : IEquatable<Sensitive>
 
     private readonly string _text = text;
 
-    /// <summary>The secret itself, for the wire and for files of mode 0600.</summary>
+    /// <summary>Returns the secret. Use it only for network requests and for files with mode 0600.</summary>
     public string Reveal() => _text;
 
     public override string ToString() => Mask;

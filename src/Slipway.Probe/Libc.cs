@@ -2,23 +2,25 @@ using System.Runtime.InteropServices;
 
 namespace Slipway.Probe;
 
-/// <summary>System calls that .NET has no method for, or only with much code behind it; see the section 2 manual page of each.</summary>
+/// <summary>
+/// System calls that .NET does not expose, or exposes only through a large amount of code. See the section 2 manual page of each.
+/// </summary>
 internal static unsafe partial class Libc
 {
     private const int Fifo = 1; // SCHED_FIFO
 
-    /// <summary>SIGALRM ends a program that does not expect it, whatever it waits for.</summary>
+    /// <summary>Calls alarm(2). An unhandled SIGALRM terminates the process even while it is blocked.</summary>
     [LibraryImport("libc", EntryPoint = "alarm")]
     public static partial uint EndAfter(uint seconds);
 
-    /// <summary>Runs the calling thread before all ordinary ones. False without the right to it (CAP_SYS_NICE).</summary>
+    /// <summary>Gives the calling thread real-time priority. Returns false without CAP_SYS_NICE.</summary>
     public static bool TryRealTime()
     {
         var priority = 1;
         return SetScheduler(0, Fifo, &priority) == 0;
     }
 
-    /// <summary>Writes all of it to an open file, such as 1 for standard output.</summary>
+    /// <summary>Writes all bytes to a file descriptor, such as 1 for standard output.</summary>
     public static void Print(int file, ReadOnlySpan<byte> text)
     {
         fixed (byte* start = text)
@@ -36,10 +38,10 @@ internal static unsafe partial class Libc
         }
     }
 
-    /// <summary>CPUs of the machine, also of those that this program may not use.</summary>
+    /// <summary>Returns the number of online CPUs, including those that this process may not use.</summary>
     public static int OnlineCpus() => (int)Configuration(84); // _SC_NPROCESSORS_ONLN
 
-    /// <summary>bpf(2). Negative with <see cref="Marshal.GetLastPInvokeError"/>.</summary>
+    /// <summary>Calls bpf(2). On failure, returns a negative value and sets <see cref="Marshal.GetLastPInvokeError"/>.</summary>
     public static int Bpf(int command, Span<byte> attributes)
     {
         fixed (byte* start = attributes)
@@ -48,11 +50,14 @@ internal static unsafe partial class Libc
         }
     }
 
-    /// <summary>.NET's sockets do not support netlink. Negative with <see cref="Marshal.GetLastPInvokeError"/>.</summary>
+    /// <summary>
+    /// Calls socket(2), because .NET sockets do not support netlink. On failure, returns a negative value and sets
+    /// <see cref="Marshal.GetLastPInvokeError"/>.
+    /// </summary>
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
     public static partial int Socket(int family, int type, int protocol);
 
-    /// <summary>read(2). Negative with <see cref="Marshal.GetLastPInvokeError"/>.</summary>
+    /// <summary>Calls read(2). On failure, returns a negative value and sets <see cref="Marshal.GetLastPInvokeError"/>.</summary>
     public static int Read(int file, Span<byte> buffer)
     {
         fixed (byte* start = buffer)

@@ -6,7 +6,7 @@ using Slipway.Probe.Commands;
 
 namespace Slipway.Probe;
 
-/// <summary>Runs one command within its time and prints one JSON object.</summary>
+/// <summary>Runs one command within its time limit and prints one JSON object.</summary>
 internal static class ProbeApplication
 {
     private const int Output = 1;

@@ -29,7 +29,9 @@ internal sealed class ProbeArguments
 
     public string Command => _words is [var command, ..] ? command : "";
 
-    /// <summary>Both sides of a measurement have the same; it keeps strangers from using a server. Every command takes it.</summary>
+    /// <summary>
+    /// The key that the client and server share, which keeps unknown senders from using the server. Every command accepts it.
+    /// </summary>
     public ulong Key { get; }
 
     /// <summary>The word after the command.</summary>
@@ -44,13 +46,15 @@ internal sealed class ProbeArguments
         : IPAddress.TryParse(text, out var address) ? address
         : throw Bad(option, "an address");
 
-    /// <summary>A number within bounds, which keep every run short.</summary>
+    /// <summary>Reads a numeric option and checks its bounds, which keep every run short.</summary>
     public int Number(string option, int otherwise, int least, int most) =>
         Text(option) is not { } text ? otherwise
         : int.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most ? number
         : throw Bad(option, $"a number from {least} to {most}");
 
-    /// <summary>Refuses what the command did not read, and lets the kernel end the program some seconds after its time.</summary>
+    /// <summary>
+    /// Rejects arguments that the command did not read, and sets an alarm that terminates the process five seconds after its time limit.
+    /// </summary>
     /// <param name="seconds">The longest that the command may take.</param>
     public void End(int seconds, bool hasTarget = true)
     {

@@ -2,7 +2,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Diagnostics;
 
-/// <summary>How much a finding weighs: an error stops what was asked for, a warning is only told.</summary>
+/// <summary>The severity of a finding: an error stops the requested operation, and a warning is only reported.</summary>
 public enum Severity
 {
     Error,
@@ -10,7 +10,7 @@ public enum Severity
 }
 
 /// <summary>
-/// One finding about a file that somebody wrote. Findings are values: they are collected, and all are told at once.
+/// An error or warning about an input file. Findings are collected instead of thrown, so that all can be reported at once.
 /// </summary>
 public sealed record Diagnostic
 {
@@ -31,7 +31,9 @@ public sealed record Diagnostic
     /// <summary>The problem, with the value that was found.</summary>
     public required string Message { get; init; }
 
-    /// <summary>The nodes that it is about, such as <c>cp1, w1</c> or <c>all nodes</c>; null when it is about none in particular.</summary>
+    /// <summary>
+    /// The affected nodes, such as <c>cp1, w1</c> or <c>all nodes</c>; null when the finding is not specific to any node.
+    /// </summary>
     public string? Nodes { get; init; }
 
     /// <summary>The expected value, or null when the message says it.</summary>
@@ -40,10 +42,13 @@ public sealed record Diagnostic
     /// <summary>Suggested fix, or null.</summary>
     public string? Hint { get; init; }
 
-    /// <summary>True for a choice that works: it is told where somebody decides about the file, and not by every command.</summary>
+    /// <summary>True for advice about a valid choice. Only some commands show advice, so that it is not repeated on every run.</summary>
     public bool IsAdvice { get; init; }
 
-    /// <summary>The part of a cluster whose change this error stops, while all else goes on; null when the file cannot be used.</summary>
+    /// <summary>
+    /// The part of the cluster that this error blocks from changing, while other parts proceed; null when the error makes the whole file
+    /// unusable.
+    /// </summary>
     internal string? Stops { get; init; }
 
     /// <summary>True for a setting that is valid in the config format of Talos 1.13, but not next to a generated document.</summary>
@@ -51,7 +56,7 @@ public sealed record Diagnostic
 
     internal bool ClosesFile => Severity == Severity.Error && Stops is null;
 
-    /// <summary>An error about a whole file, or about something that has no lines.</summary>
+    /// <summary>Creates an error about a whole file, or about input that has no line numbers.</summary>
     public static Diagnostic ForFile(string file, string message, string? expected = null, string? hint = null) =>
         AtLine(file, 0, 0, message, expected, hint);
 

@@ -1,4 +1,4 @@
-#if XDP_AGENT // The node agent compiles this file too, and tests see both.
+#if XDP_AGENT // The node agent also compiles this file, and tests see both copies.
 namespace Slipway.Agent.Configuration;
 
 #else
@@ -6,10 +6,10 @@ namespace Slipway.MachineConfig.Diagnostics;
 
 #endif
 
-/// <summary>Finds the known word that a mistyped one was meant to be. Case, hyphens and underscores do not count.</summary>
+/// <summary>Suggests the known word that is closest to a mistyped word. Case, hyphens and underscores are ignored.</summary>
 public static class DidYouMean
 {
-    /// <summary>Too long to be a typo; the quadratic comparison is skipped.</summary>
+    /// <summary>Longer words are not treated as typos, which skips the quadratic comparison.</summary>
     private const int Longest = 64;
 
     /// <summary>The nearest word, or null when none is near: one edit in short words, up to three in long ones.</summary>
@@ -29,7 +29,8 @@ public static class DidYouMean
                     )
                 )
                 .Where(candidate => candidate.Distance <= candidate.Allowed && candidate.Distance < plain.Length)
-                // The first letter is seldom the wrong one; and it tells a command from an option of the same name.
+                // On a tie, prefer the same first letter: it is rarely mistyped, and it distinguishes a command from an option of the same
+                // name.
                 .OrderBy(candidate => candidate.Distance)
                 .ThenBy(candidate => char.ToLowerInvariant(candidate.Word[0]) != char.ToLowerInvariant(written[0]))
                 .ThenBy(candidate => candidate.Word, StringComparer.Ordinal)
@@ -37,7 +38,7 @@ public static class DidYouMean
                 .FirstOrDefault();
     }
 
-    /// <summary>The question as a hint, or null when no word is near.</summary>
+    /// <summary>Returns a "did you mean" hint, or null when no known word is close.</summary>
     public static string? Hint(string written, IEnumerable<string> known) =>
         Suggest(written, known) is { } near ? $"did you mean {near}?" : null;
 

@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace Slipway.MachineConfig.Diagnostics;
 
-/// <summary>The one way to write a length of time for people.</summary>
+/// <summary>Formats durations for display.</summary>
 internal static class DurationText
 {
-    /// <summary><c>0.4 s</c>, <c>90 s</c>, <c>3 min</c>, <c>2 h 5 min</c>, <c>9 days</c>. Rounds down, so it never claims more.</summary>
+    /// <summary>
+    /// Returns text such as <c>0.4 s</c>, <c>90 s</c>, <c>3 min</c>, <c>2 h 5 min</c> or <c>9 days</c>. Rounds down, so it never overstates
+    /// the duration.
+    /// </summary>
     public static string Format(TimeSpan time) =>
         time switch
         {

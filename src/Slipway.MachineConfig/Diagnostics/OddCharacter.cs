@@ -12,9 +12,11 @@ internal enum OddKind
     Letter,
 }
 
-/// <summary>A character that is invisible or looks like one of ASCII. Word processors and other keyboards bring them.</summary>
-/// <param name="Name">With its article.</param>
-/// <param name="Meant">The text that it stands for; empty for an invisible one.</param>
+/// <summary>
+/// A character that is invisible or looks like an ASCII character, typically from a word processor or another keyboard layout.
+/// </summary>
+/// <param name="Name">The character's name, including "a" or "an".</param>
+/// <param name="Meant">The ASCII text that was probably intended; empty for an invisible character.</param>
 internal sealed record OddCharacter(char Value, OddKind Kind, string Name, string Meant)
 {
     // Each letter is followed by the Latin one that it looks like.
@@ -25,7 +27,7 @@ internal sealed record OddCharacter(char Value, OddKind Kind, string Name, strin
     private const string Greek =
         "\u03BFo\u03BDv\u0391A\u0392B\u0395E\u0397H\u0399I\u039AK\u039CM\u039DN\u039FO\u03A1P\u03A4T\u03A7X\u03A5Y\u0396Z";
 
-    /// <summary>Odd only in the indentation of YAML.</summary>
+    /// <summary>The tab character, which is a problem only in YAML indentation.</summary>
     public static OddCharacter Tab { get; } = new('\t', OddKind.Space, "a tab", " ");
 
     public string Description => $"{Name} (U+{(int)Value:X4})";
@@ -40,7 +42,7 @@ internal sealed record OddCharacter(char Value, OddKind Kind, string Name, strin
             _ => $"replace it with '{Meant}'",
         };
 
-    /// <summary>Null for a character that is what it looks like.</summary>
+    /// <summary>Identifies an invisible or look-alike character; returns null for any other character.</summary>
     public static OddCharacter? Classify(char c) =>
         c switch
         {

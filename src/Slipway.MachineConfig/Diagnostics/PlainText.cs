@@ -4,13 +4,14 @@ using System.Text;
 namespace Slipway.MachineConfig.Diagnostics;
 
 /// <summary>
-/// Text of nodes, programs and registries made fit for a terminal. Escape codes can hide lines, change the window and write to the
-/// clipboard; bidirectional overrides make a line read as something else.
+/// Sanitizes text from nodes, programs and registries for display in a terminal. Escape codes can hide lines, change the window and write
+/// to the clipboard, and bidirectional overrides can disguise a line.
 /// </summary>
 public static class PlainText
 {
     /// <summary>
-    /// True for a character that a terminal, or a reader, would take for more than itself. Line breaks and tabs are not such.
+    /// True for control characters, format characters and Unicode separators, which can affect a terminal or mislead a reader. Line feeds
+    /// and tabs are excluded.
     /// </summary>
     public static bool IsControl(char c) =>
         c is not ('\n' or '\t')
@@ -19,7 +20,7 @@ public static class PlainText
             || char.GetUnicodeCategory(c) is UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
         );
 
-    /// <summary>Writes such characters as <c>\u001B</c>, which says the same inside a string of JSON and of YAML.</summary>
+    /// <summary>Escapes control characters in the form <c>\u001B</c>, which is also valid inside JSON and YAML strings.</summary>
     public static string Escape(string text)
     {
         if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~') || !text.Any(IsControl))

@@ -2,10 +2,12 @@ using System.Text;
 
 namespace Slipway.MachineConfig.Diagnostics;
 
-/// <summary>Words of the commands that Slipway prints. People paste those into a shell, which must not run any part of a name.</summary>
+/// <summary>
+/// Quotes arguments of the commands that Slipway prints. Users paste these into a shell, which must not execute any part of a name.
+/// </summary>
 public static class ShellText
 {
-    /// <summary>Returns the text as one word of a shell, in quotes if it needs them. A leading <c>~/</c> stays outside them.</summary>
+    /// <summary>Returns the text as a single shell word, quoted if necessary. A leading <c>~/</c> stays outside the quotes.</summary>
     public static string Quote(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Diagnostics;
 
-/// <summary>Lists that a person reads: the first items, and how many there are beside them.</summary>
+/// <summary>Formats a list for display as its first items and a count of the rest.</summary>
 public static class ShortList
 {
     /// <returns>Such as <c>w1, w2 and 8 more</c>.</returns>

@@ -6,8 +6,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// Replaces aliases by copies and merge keys (<c>&lt;&lt;</c>) by what they bring, so that a patch to one place does not change
-/// another. Copies are counted: nine lines of aliases can ask for a billion nodes.
+/// Expands aliases and merge keys (<c>&lt;&lt;</c>) into copies, so that patching one location does not change another. The node count is
+/// limited, because nine lines of aliases can expand to a billion nodes.
 /// </summary>
 internal sealed class AliasExpander(string file, ICollection<Diagnostic> findings)
 {
@@ -16,7 +16,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
     private int _nodes;
     private bool _failed;
 
-    /// <summary>False when there is a finding.</summary>
+    /// <summary>Expands the tree in place. Returns false if it reported a finding.</summary>
     public bool Expand(YamlNode root)
     {
         Visit(root);
@@ -36,7 +36,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
             return node;
         }
 
-        // Aliases within aliases nest deeper than the text does.
+        // Nested aliases can make the expanded tree deeper than the source text.
         if (_open.Count > YamlLimits.Default.Depth)
         {
             Fail(node, $"aliases that nest more than {YamlLimits.Default.Depth} levels deep");
@@ -86,7 +86,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
                 return;
             }
 
-            // It has several spellings, and would not be found again under the one that is written.
+            // A null key has several spellings, so a lookup by the written spelling would not find it again.
             if (Scalars.TypeOf(scalar) == YamlScalarKind.Null || !IsPlain(scalar.Tag))
             {
                 Fail(key, IsPlain(scalar.Tag) ? "a key that is null" : "a custom tag");
@@ -108,13 +108,11 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
         }
     }
 
-    /// <summary>
-    /// None, or one of YAML's own, such as !!str. Others mean nothing to Talos, and do not read back as they were written.
-    /// </summary>
+    /// <summary>True for no tag or a standard YAML tag, such as !!str. Custom tags mean nothing to Talos and do not round-trip.</summary>
     private static bool IsPlain(TagName tag) =>
         tag.IsEmpty || tag.IsNonSpecific || tag.Value.StartsWith("tag:yaml.org,2002:", StringComparison.Ordinal);
 
-    /// <summary>Adds what the map does not have itself; an earlier source wins over a later one.</summary>
+    /// <summary>Copies the keys of a merge source that the map does not have yet, so an earlier source takes precedence.</summary>
     private void Bring(YamlNode source, YamlMappingNode map)
     {
         if (source is not YamlMappingNode brought)

@@ -3,20 +3,20 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// One document of a machine config: YAML nodes, so that key order, quotes and fields that nobody here knows survive.
-/// The document without a kind is Talos' oldest and is called <c>v1alpha1</c>.
+/// One document of a machine config, kept as YAML nodes to preserve key order, quotes and unknown fields. Talos' original document has no
+/// kind and is called <c>v1alpha1</c>.
 /// </summary>
-/// <param name="Root">Owned by whoever holds the document: patching changes it in place.</param>
+/// <param name="Root">The root map. Patching modifies it in place, so it belongs to the holder of the document.</param>
 /// <param name="ApiVersion">Empty for the v1alpha1 document.</param>
 /// <param name="Name">Null when the document has no name.</param>
 public sealed record ConfigDocument(YamlMappingNode Root, string ApiVersion, string Kind, string? Name)
 {
-    /// <summary>The kind that the document without a kind goes by.</summary>
+    /// <summary>The kind name used for the legacy document, which has no kind field.</summary>
     public const string LegacyKind = "v1alpha1";
 
     public bool IsLegacy => ApiVersion.Length == 0 && Kind == LegacyKind;
 
-    /// <summary>1-based line in the text that the document was read from; 0 when it was made.</summary>
+    /// <summary>The 1-based line in the source text; 0 when the document was built in code.</summary>
     public int Line => (int)Root.Start.Line;
 
     /// <summary><c>v1alpha1</c>, <c>KubePrismConfig</c> or <c>LinkConfig/enp1s0</c>.</summary>

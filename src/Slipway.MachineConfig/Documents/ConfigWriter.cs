@@ -7,9 +7,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// Prints one document in the layout that Talos prints: the next multiple of four as indentation, lists indented below their key. Chart
-/// values are indented by two. The YAML library's emitter folds long scalars anew and ends documents with <c>...</c>; here text and quotes
-/// of a scalar stay as they are, unless they would read differently in their new place.
+/// Prints one document in Talos' layout: indented to the next multiple of four, with lists indented below their key. Chart values are
+/// indented by two. The YAML library's emitter is not used because it refolds long scalars and ends documents with <c>...</c>. Scalars keep
+/// their text and quotes, unless they would parse differently in their new position.
 /// </summary>
 internal sealed class ConfigWriter(int indentation)
 {
@@ -35,7 +35,7 @@ internal sealed class ConfigWriter(int indentation)
         return writer._text.ToString();
     }
 
-    /// <summary>Any value on one line.</summary>
+    /// <summary>Writes any value on one line, in flow style.</summary>
     public static string WriteFlow(YamlNode node)
     {
         var writer = new ConfigWriter(indentation: 4);
@@ -51,7 +51,7 @@ internal sealed class ConfigWriter(int indentation)
             _ => false,
         };
 
-    /// <param name="onKeyLine">True when the first key stands where the writer is: at the start of the text or after a dash.</param>
+    /// <param name="onKeyLine">True when the first key goes on the current line: at the start of the text or after a dash.</param>
     private void Map(YamlMappingNode map, int column, bool onKeyLine)
     {
         foreach (var (key, value) in map.Children)
@@ -113,7 +113,7 @@ internal sealed class ConfigWriter(int indentation)
                     _text.Append(' ');
                     Map(map, column + 2, onKeyLine: true);
                     break;
-                // Talos puts a list in a list on the line of its dash; helm's charts are written without that.
+                // Talos starts a nested list on the line of the outer dash; Helm charts start it on a new line.
                 case YamlSequenceNode inner when !IsFlow(inner) && Tag(inner.Tag).Length == 0 && indentation == 4:
                     _text.Append(' ');
                     List(inner, column + 2, onDashLine: true);
@@ -185,7 +185,7 @@ internal sealed class ConfigWriter(int indentation)
         }
     }
 
-    /// <summary>A tag that somebody wrote, with a space before it; the ones that the parser gives do not count.</summary>
+    /// <summary>Returns an explicit tag with a leading space, or an empty string for a tag that the parser assigned.</summary>
     internal static string Tag(TagName tag)
     {
         if (tag.IsEmpty || tag.IsNonSpecific)

@@ -8,18 +8,18 @@ namespace Slipway.MachineConfig.Documents;
 /// <summary>Reads and writes machine configs of several documents.</summary>
 public static class MachineConfigText
 {
-    /// <summary>Keys at the top of the document without a kind, by which Talos knows it.</summary>
+    /// <summary>Top-level keys by which Talos recognizes the legacy document, which has no kind.</summary>
     private static readonly string[] s_legacyKeys = ["machine", "cluster", "debug", "persist"];
 
     /// <summary>
-    /// The documents of a config in their order; empty ones are skipped. Findings: broken YAML, a document that is no map,
-    /// a missing kind or apiVersion, and the same document twice.
+    /// Parses the documents of a config in order and skips empty ones. Reports invalid YAML, a document that is not a map, a missing kind
+    /// or apiVersion, and duplicate documents.
     /// </summary>
-    /// <param name="file">The name that findings carry.</param>
+    /// <param name="file">The file name to use in findings.</param>
     public static IReadOnlyList<ConfigDocument> Parse(string file, string text, ICollection<Diagnostic> findings) =>
         Parse(file, YamlText.Load(file, text, findings), findings);
 
-    /// <exception cref="BadInputException">The text is no machine config.</exception>
+    /// <exception cref="BadInputException">The text is not a machine config.</exception>
     public static IReadOnlyList<ConfigDocument> ParseOrThrow(string file, string text)
     {
         var findings = new List<Diagnostic>();
@@ -27,7 +27,7 @@ public static class MachineConfigText
         return findings.Count == 0 ? documents : throw new BadInputException(findings);
     }
 
-    /// <summary>The same for YAML that is already loaded.</summary>
+    /// <summary>Parses the documents from YAML that is already loaded.</summary>
     internal static IReadOnlyList<ConfigDocument> Parse(string file, IReadOnlyList<YamlNode> roots, ICollection<Diagnostic> findings)
     {
         var documents = new List<ConfigDocument>();
@@ -59,7 +59,7 @@ public static class MachineConfigText
         return documents;
     }
 
-    /// <summary>All documents as one text; Talos' own indentation of four.</summary>
+    /// <summary>Writes all documents as one text, indented by four spaces as Talos does.</summary>
     public static string Write(IEnumerable<ConfigDocument> documents) =>
         string.Join("---\n", documents.Select(document => ConfigWriter.Write(document.Root)));
 
@@ -73,7 +73,7 @@ public static class MachineConfigText
     /// <summary>Whether a map without a kind is the v1alpha1 document.</summary>
     internal static bool IsLegacy(YamlMappingNode map) => s_legacyKeys.Any(key => map.Find(key) is not null);
 
-    /// <summary>Which document a map is, or null with a finding.</summary>
+    /// <summary>Identifies the document that a map represents, or reports a finding and returns null.</summary>
     internal static ConfigDocument? Identify(string file, YamlMappingNode map, ICollection<Diagnostic> findings)
     {
         var kind = map.Find("kind").TextOrNothing();

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Documents;
 /// </summary>
 internal sealed class MapEdits
 {
-    /// <summary>From this many keys on, a search for each would cost more than the copy.</summary>
+    /// <summary>The key count from which a search per key costs more than copying the map.</summary>
     private const int Many = 50;
 
     private readonly Dictionary<YamlMappingNode, Copy> _copies = new(ReferenceEqualityComparer.Instance);
@@ -47,7 +47,7 @@ internal sealed class MapEdits
     /// <summary>Writes the changes into all maps.</summary>
     public void Flush() => _copies.Keys.ToList().ForEach(Flush);
 
-    /// <summary>Writes the changes into this map, but not into those below it.</summary>
+    /// <summary>Writes the pending changes into this map, but not into nested maps.</summary>
     public void Flush(YamlMappingNode map)
     {
         if (_copies.Remove(map, out var copy))

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Documents;
 
-/// <summary>YAML node helpers for the patcher, the diff and the validator ask of YAML nodes.</summary>
+/// <summary>YAML node helpers for the patcher, the diff and the validator.</summary>
 internal static class NodeExtensions
 {
     /// <summary>The value below <paramref name="key"/>, or null when the key is not there.</summary>
@@ -15,7 +15,7 @@ internal static class NodeExtensions
             return value;
         }
 
-        // A key that carries a tag (quoted ones may) has another hash.
+        // A key with a tag, which quoted keys may have, hashes differently, so fall back to a linear search.
         foreach (var (candidate, node) in map.Children)
         {
             if (candidate is YamlScalarNode scalar && scalar.Value == key)
@@ -27,14 +27,16 @@ internal static class NodeExtensions
         return null;
     }
 
-    /// <summary>The value at a dotted path, or null when a step is not there.</summary>
+    /// <summary>Returns the value at a dotted path, or null when a segment is missing.</summary>
     public static YamlNode? FindPath(this YamlNode? root, string path) =>
         path.Split('.').Aggregate(root, (node, key) => (node as YamlMappingNode)?.Find(key));
 
-    /// <summary>Sets the value of a key and keeps its place; null takes the key away.</summary>
+    /// <summary>Sets the value of a key and keeps its position. A null value removes the key.</summary>
     public static void Put(this YamlMappingNode map, string key, YamlNode? value) => map.Put(Key(key), value);
 
-    /// <summary>As <see cref="Put(YamlMappingNode, string, YamlNode?)"/>; a key that is new comes as it is given.</summary>
+    /// <summary>
+    /// Like <see cref="Put(YamlMappingNode, string, YamlNode?)"/>, but adds a new key as the given node, which keeps its style.
+    /// </summary>
     public static void Put(this YamlMappingNode map, YamlNode name, YamlNode? value)
     {
         var key = name.KeyText();
@@ -57,8 +59,8 @@ internal static class NodeExtensions
     }
 
     /// <summary>
-    /// Gives each key a new value; null takes the key away. YamlDotNet searches the whole map for each value that is set or removed, so
-    /// doing this key by key is quadratic.
+    /// Replaces the value of each key; a null result removes the key. YamlDotNet searches the whole map for each value that is set or
+    /// removed, so doing this key by key is quadratic.
     /// </summary>
     public static void ReplaceValues(this YamlMappingNode map, Func<YamlNode, YamlNode, YamlNode?> replace)
     {
@@ -75,19 +77,19 @@ internal static class NodeExtensions
         }
     }
 
-    /// <summary>A key, quoted when it would read as something else than text.</summary>
+    /// <summary>Creates a key node, quoted if it would not otherwise parse as a string.</summary>
     public static YamlScalarNode Key(string text) =>
         new(text) { Style = Scalars.Resolve(text) == YamlScalarKind.Text ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted };
 
     public static string? Text(this YamlNode? node) => (node as YamlScalarNode)?.Value;
 
-    /// <summary>Reads text that identifies a document: null, however it is spelt, names nothing.</summary>
+    /// <summary>Returns the text of a field that identifies a document, or an empty string for any spelling of null.</summary>
     public static string TextOrNothing(this YamlNode? node) => node.IsNil() ? "" : node.Text() ?? "";
 
-    /// <summary>The maps in a list; none when the node is no list.</summary>
+    /// <summary>Returns the maps in a list; empty when the node is not a list.</summary>
     public static IEnumerable<YamlMappingNode> Maps(this YamlNode? list) => (list as YamlSequenceNode ?? []).OfType<YamlMappingNode>();
 
-    /// <summary>The texts in a list; none when the node is no list.</summary>
+    /// <summary>Returns the scalar values in a list; empty when the node is not a list.</summary>
     public static List<string> Texts(this YamlNode? list) => [.. (list as YamlSequenceNode ?? []).Select(Text).OfType<string>()];
 
     public static string KeyText(this YamlNode key) => (key as YamlScalarNode)?.Value ?? "";

@@ -6,14 +6,14 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// A config that many nodes begin with, read and judged once: reading takes most of the time that a large one costs. Its documents are
-/// never changed; a patch gets a copy (<see cref="SourceMap.Own"/>).
+/// A base config that many nodes share. It is parsed and validated once, because parsing dominates the cost of a large config. Its
+/// documents are never modified; a patch works on a copy (<see cref="SourceMap.Own"/>).
 /// </summary>
 public sealed class ReadConfig
 {
     private readonly Dictionary<ReleaseVersion, IReadOnlyList<Diagnostic>> _checks = [];
 
-    /// <summary>By the root of the document; those with nothing wrong are left out.</summary>
+    /// <summary>Cached validation findings by Talos version and document root. Documents without findings are omitted.</summary>
     private readonly Dictionary<ReleaseVersion, Dictionary<YamlNode, IReadOnlyList<Diagnostic>>> _verdicts = [];
 
     public ReadConfig(PatchSource source)
@@ -49,7 +49,7 @@ public sealed class ReadConfig
         return found;
     }
 
-    /// <summary>True for a document of this config that nobody has changed. Of a text that Slipway made, none is.</summary>
+    /// <summary>True for an unmodified document of this config. Always false if Slipway generated the config.</summary>
     internal bool Has(ConfigDocument document) => Places.Has(document.Root);
 
     /// <summary>Validates each document that is still unchanged.</summary>

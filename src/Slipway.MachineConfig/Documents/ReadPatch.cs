@@ -4,14 +4,17 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// A patch of whole documents that many nodes get, read and judged once. Its documents are never changed; a later patch gets a copy
-/// (<see cref="SourceMap.Own"/>).
+/// A patch of whole documents that many nodes share, parsed and validated once. Its documents are never modified; a later patch works on a
+/// copy (<see cref="SourceMap.Own"/>).
 /// </summary>
 internal sealed class ReadPatch(PatchSource source)
 {
     private readonly Dictionary<ReleaseVersion, IReadOnlyList<ConfigDocument>> _documents = [];
 
-    /// <summary>As a Talos version decodes them. None when one has a fault: each node then reads the text and says so.</summary>
+    /// <summary>
+    /// Returns the documents as a Talos version decodes them. Empty if there is any finding, so that each node parses the text itself and
+    /// reports the finding.
+    /// </summary>
     public IReadOnlyList<ConfigDocument> Documents(ReleaseVersion talos)
     {
         if (!_documents.TryGetValue(talos, out var documents))

@@ -6,10 +6,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Documents;
 
-/// <summary>Prints scalars: in the quotes they had, or in double quotes where those would not hold the value.</summary>
+/// <summary>Prints scalars in their original quoting style, or in double quotes when that style cannot represent the value.</summary>
 internal static class ScalarWriter
 {
-    /// <summary>True when the scalar was a block (<c>|</c> or <c>&gt;</c>) and can be one again.</summary>
+    /// <summary>True when the scalar was a block scalar (<c>|</c> or <c>&gt;</c>) and can still be written as a block.</summary>
     public static bool IsBlock(YamlScalarNode scalar) =>
         scalar.Style is ScalarStyle.Literal or ScalarStyle.Folded
         && scalar.Value is { Length: > 0 } text
@@ -17,7 +17,7 @@ internal static class ScalarWriter
         && IsPrintable(text, newlines: true)
         && ConfigWriter.Tag(scalar.Tag).Length == 0;
 
-    /// <summary>Writes <c>|</c>, the lines at <paramref name="column"/>, and the last line's end.</summary>
+    /// <summary>Writes a literal block: <c>|</c>, the lines indented to <paramref name="column"/>, and a final line break.</summary>
     /// <param name="parent">The column of the map or list that holds the scalar, which an indentation indicator counts from.</param>
     public static void Block(StringBuilder text, YamlScalarNode scalar, int parent, int column)
     {
@@ -25,7 +25,7 @@ internal static class ScalarWriter
         text.Append('|');
         if (value[0] is ' ' or '\n')
         {
-            // Without the indicator a reader takes the first line's spaces for indentation.
+            // Without the indicator, a parser treats the first line's leading spaces as indentation.
             text.Append(CultureInfo.InvariantCulture, $"{column - parent}");
         }
 
@@ -49,7 +49,7 @@ internal static class ScalarWriter
         }
     }
 
-    /// <summary>The scalar on one line; empty for a plain null that was written as nothing.</summary>
+    /// <summary>Returns the scalar on one line; empty for a null that was written as an empty value.</summary>
     public static string Inline(YamlScalarNode scalar, bool inFlow)
     {
         var value = scalar.Value ?? "";
@@ -105,7 +105,9 @@ internal static class ScalarWriter
         return true;
     }
 
-    /// <summary>Breaks of lines, and what our own reader takes for a sign of binary files or of another encoding.</summary>
+    /// <summary>
+    /// True for line breaks and for characters that Slipway's reader treats as a sign of a binary file or a wrong encoding.
+    /// </summary>
     private static bool MustBeEscaped(char c) =>
         c < ' ' || (c >= '\u007f' && c < '\u00a0') || c is '\u2028' or '\u2029' or '\uFEFF' || YamlCharacters.IsForbidden(c);
 

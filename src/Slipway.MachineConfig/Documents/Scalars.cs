@@ -34,7 +34,7 @@ internal static partial class Scalars
             "" or "~" or "null" or "Null" or "NULL" => YamlScalarKind.Null,
             "true" or "True" or "TRUE" or "false" or "False" or "FALSE" => YamlScalarKind.Boolean,
             _ when text[0] is not ((>= '0' and <= '9') or '+' or '-' or '.') => YamlScalarKind.Text,
-            // Addresses and networks, of which a config may have thousands.
+            // Fast path for addresses and networks, of which a config may have thousands.
             _ when text.AsSpan().ContainsAny('/', ':') => YamlScalarKind.Text,
             _ when IntegerPattern().IsMatch(text) => YamlScalarKind.Integer,
             _ when FloatPattern().IsMatch(text) => YamlScalarKind.Float,
@@ -42,12 +42,12 @@ internal static partial class Scalars
         };
 
     /// <summary>
-    /// True for what go-yaml takes for a field of booleans: there the words of YAML 1.1 are booleans too, in quotes or not.
+    /// True if go-yaml accepts the scalar in a boolean field. Such fields also accept the YAML 1.1 boolean words, quoted or not.
     /// </summary>
     public static bool IsBoolean(YamlScalarNode scalar) =>
         TypeOf(scalar) == YamlScalarKind.Boolean || ParseBoolean(scalar.Value) is not null;
 
-    /// <summary>The boolean that a word of YAML 1.1 stands for; null for other text.</summary>
+    /// <summary>Parses a YAML 1.1 boolean word, such as <c>yes</c> or <c>off</c>; null for other text.</summary>
     public static bool? ParseBoolean(string? text) =>
         text switch
         {
@@ -56,18 +56,18 @@ internal static partial class Scalars
             _ => null,
         };
 
-    /// <summary>True for what go-yaml reads as true in a field of booleans; false for all else, and where nothing is.</summary>
+    /// <summary>True if go-yaml reads the node as true in a boolean field; false for any other value or a missing node.</summary>
     public static bool IsTrue(YamlNode? node) =>
         node is YamlScalarNode scalar && (ParseBoolean(scalar.Value) ?? scalar.Value is "true" or "True" or "TRUE");
 
-    /// <summary>The number that an unquoted scalar is; null when it is none, or larger than a decimal.</summary>
+    /// <summary>Returns the numeric value of an unquoted scalar; null if it is not a number or does not fit in a decimal.</summary>
     public static decimal? Number(YamlScalarNode scalar) =>
         TypeOf(scalar) is YamlScalarKind.Integer or YamlScalarKind.Float
         && decimal.TryParse(NodeComparer.Canonical(scalar).Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? number
             : null;
 
-    /// <summary>A port, or <c>FROM-TO</c>, as Talos writes it; null when it reads neither.</summary>
+    /// <summary>Normalizes a port or a <c>FROM-TO</c> range to the form that Talos writes; null if the scalar is neither.</summary>
     public static string? PortRange(YamlScalarNode scalar)
     {
         if (Number(scalar) is { } port)
@@ -104,7 +104,7 @@ internal static partial class Scalars
     /// <summary>True for 0 in any of its spellings.</summary>
     public static bool IsZeroNumber(string text) => text.Length > 0 && !text.AsSpan(DigitsFrom(text)).ContainsAnyExcept("0_.");
 
-    /// <summary>True for a Go duration of no length: <c>0</c>, <c>0s</c>, <c>0h0m0s</c>.</summary>
+    /// <summary>True for a zero Go duration: <c>0</c>, <c>0s</c>, <c>0h0m0s</c>.</summary>
     public static bool IsZeroDuration(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyInRange('1', '9');
 
     private static int DigitsFrom(string text)

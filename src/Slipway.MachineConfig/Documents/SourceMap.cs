@@ -3,23 +3,25 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// Where the values of a patched config were written. Patching moves the nodes of the patches into the config, so that a finding about
-/// the result can still name the file and the line of whoever wrote it.
+/// Tracks the source location of each value in a patched config. Patching moves YAML nodes from the patches into the config, so a finding
+/// about the result can still name the original file and line.
 /// </summary>
-/// <param name="shared">The places of a config whose documents other nodes begin with too; null when nothing is shared.</param>
+/// <param name="shared">The source map of a base config that other cluster nodes share; null when nothing is shared.</param>
 internal sealed class SourceMap(SourceMap? shared = null)
 {
     private readonly Dictionary<YamlNode, SourcePlace> _places = new(ReferenceEqualityComparer.Instance);
 
     private readonly HashSet<YamlNode> _shared = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Remembers documents that a patch gives to other nodes too (<see cref="ReadPatch"/>).</summary>
+    /// <summary>Marks documents from a patch that other cluster nodes also use (<see cref="ReadPatch"/>).</summary>
     public void Share(IEnumerable<ConfigDocument> documents) => _shared.UnionWith(documents.Select(document => document.Root));
 
-    /// <summary>True for a document of such a patch that nobody has changed: it was judged there.</summary>
+    /// <summary>True for an unmodified document from a shared patch. Such a document is already validated.</summary>
     public bool IsShared(ConfigDocument document) => _shared.Contains(document.Root);
 
-    /// <summary>Remembers the nodes below <paramref name="root"/> that are not known yet; nothing for texts that Slipway made.</summary>
+    /// <summary>
+    /// Records the locations of the new YAML nodes below <paramref name="root"/>. Does nothing for text that Slipway generated.
+    /// </summary>
     public void Add(PatchSource source, YamlNode root)
     {
         if (!source.IsGenerated)
@@ -28,7 +30,7 @@ internal sealed class SourceMap(SourceMap? shared = null)
         }
     }
 
-    /// <summary>The place of the first of the nodes that has one; null when nobody wrote any of them.</summary>
+    /// <summary>Returns the first known location among the given YAML nodes; null if none comes from a user's file.</summary>
     public SourcePlace? Find(params ReadOnlySpan<YamlNode?> nodes)
     {
         foreach (var node in nodes)
@@ -44,7 +46,7 @@ internal sealed class SourceMap(SourceMap? shared = null)
 
     public bool Has(YamlNode node) => _places.ContainsKey(node);
 
-    /// <summary>The document itself when it may be changed. Of a shared one a copy, which takes its place in the config.</summary>
+    /// <summary>Returns a document that is safe to modify. A shared document is first replaced by a copy in the config.</summary>
     public ConfigDocument Own(List<ConfigDocument> config, ConfigDocument document)
     {
         if (shared?.Has(document.Root) != true && !IsShared(document))
@@ -57,7 +59,9 @@ internal sealed class SourceMap(SourceMap? shared = null)
         return own;
     }
 
-    /// <summary>Maps and lists anew, each with the place of its original. Scalars are only ever replaced, so they stay shared.</summary>
+    /// <summary>
+    /// Copies maps and lists, keeping their source locations. Scalars stay shared because they are replaced, never modified.
+    /// </summary>
     private YamlNode Copy(YamlNode node)
     {
         YamlNode copy;
@@ -85,7 +89,7 @@ internal sealed class SourceMap(SourceMap? shared = null)
         return copy;
     }
 
-    /// <param name="near">For copies and replaced values, which have no place of their own.</param>
+    /// <param name="near">The fallback location for copies and replaced values, which have no location of their own.</param>
     private void Add(string file, YamlNode node, SourcePlace near)
     {
         var place = node.Start.Line > 0 ? new SourcePlace(file, (int)node.Start.Line, (int)node.Start.Column) : near;

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Slipway.MachineConfig.Formats;
 
-/// <summary>Decodes base64; null for a text that is none.</summary>
+/// <summary>Decodes base64, and returns null for invalid input.</summary>
 internal static class Base64Text
 {
     public static byte[]? ToBytes(string text)

@@ -16,7 +16,7 @@ internal sealed record Cidr(IPAddress Address, int Prefix)
 
     public bool HasHostBits => this != Network;
 
-    /// <summary>False for loopback and link-local addresses, by which no other network knows a machine.</summary>
+    /// <summary>False for loopback and link-local addresses, which are not reachable from other networks.</summary>
     public bool IsGlobal => !IPAddress.IsLoopback(Address) && !Address.IsIPv6LinkLocal && Address.GetAddressBytes() is not [169, 254, _, _];
 
     /// <summary>True inside the ranges of RFC 1918, RFC 6598 and RFC 4193, which the Internet does not route.</summary>
@@ -30,7 +30,7 @@ internal sealed record Cidr(IPAddress Address, int Prefix)
             _ => Address.IsIPv6UniqueLocal && Prefix >= 7,
         };
 
-    /// <summary>The range that has this address alone.</summary>
+    /// <summary>Returns the range that contains only this address.</summary>
     public static Cidr Host(IPAddress address) => new(address, address.GetAddressBytes().Length * 8);
 
     public static bool TryParse(string text, [NotNullWhen(true)] out Cidr? cidr)
@@ -59,7 +59,7 @@ internal sealed record Cidr(IPAddress Address, int Prefix)
 
     public bool Contains(IPAddress address) => Contains(new Cidr(address, address.AddressFamily == Address.AddressFamily ? Bits : 0));
 
-    /// <summary>True when every address of <paramref name="other"/> is one of this.</summary>
+    /// <summary>True when this range contains every address of <paramref name="other"/>.</summary>
     public bool Contains(Cidr other) =>
         IsIpv6 == other.IsIpv6 && Prefix <= other.Prefix && (other with { Prefix = Prefix }).Network == Network;
 

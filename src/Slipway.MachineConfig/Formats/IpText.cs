@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace Slipway.MachineConfig.Formats;
 
 /// <summary>
-/// Reads IP addresses strictly. <see cref="IPAddress"/> alone takes <c>10.1</c>, <c>0x0a.0.0.1</c> and <c>010.0.0.1</c> too,
-/// each of which other programs read as something else or not at all.
+/// Parses IP addresses strictly. <see cref="IPAddress"/> also accepts <c>10.1</c>, <c>0x0a.0.0.1</c> and <c>010.0.0.1</c>, which other
+/// programs reject or interpret differently.
 /// </summary>
 internal static class IpText
 {
@@ -24,6 +24,6 @@ internal static class IpText
         return strict;
     }
 
-    /// <summary>One spelling for one address: lower case, zeros shortened. Other text comes back in lower case.</summary>
+    /// <summary>Returns the canonical form of an address: lower case, with zeros shortened. Other text is returned in lower case.</summary>
     public static string Canonical(string text) => TryParse(text, out var address) ? address.ToString() : text.ToLowerInvariant();
 }

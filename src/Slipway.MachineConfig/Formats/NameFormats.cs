@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.MachineConfig.Formats;
 
-/// <summary>Names as DNS (RFC 1123), Kubernetes and Linux have them.</summary>
+/// <summary>Name formats defined by DNS (RFC 1123), Kubernetes and Linux.</summary>
 internal static partial class NameFormats
 {
     private const string Label = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?";
@@ -32,7 +32,7 @@ internal static partial class NameFormats
             "enp1s0"
         );
 
-    /// <summary>Cilium's devices also take a trailing '+' for every link that begins so.</summary>
+    /// <summary>A link name for Cilium's devices setting, where a trailing '+' matches every link with that prefix.</summary>
     public static TextFormat DevicePattern { get; } =
         new(
             "a link name",

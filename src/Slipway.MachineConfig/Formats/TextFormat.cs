@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 namespace Slipway.MachineConfig.Formats;
 
 /// <summary>
-/// The form that a text must have. The pattern goes into the JSON Schema, so it is written in what ECMA-262 and .NET share;
-/// what a pattern cannot say is checked by <see cref="Accepts"/>.
+/// A required text format. The pattern is copied into the JSON Schema, so it may use only syntax common to ECMA-262 and .NET.
+/// <see cref="Accepts"/> checks what a pattern cannot express.
 /// </summary>
-/// <param name="name">With its article, as in "a DNS label".</param>
+/// <param name="name">The format's name including its article, such as "a DNS label".</param>
 /// <param name="expected">Human-readable description of the format.</param>
-/// <param name="pattern">Anchored at both ends.</param>
-/// <param name="example">A right value.</param>
+/// <param name="pattern">A regular expression, anchored at both ends.</param>
+/// <param name="example">A valid value.</param>
 internal sealed class TextFormat(string name, string expected, string pattern, string example)
 {
     private const int LongestText = 4096;
@@ -29,24 +29,28 @@ internal sealed class TextFormat(string name, string expected, string pattern, s
     /// <summary>An extra check that the pattern cannot express.</summary>
     public Func<string, bool> Accepts { get; init; } = _ => true;
 
-    /// <summary>Turns valid text into the one spelling that rules and settings get, where the format takes several.</summary>
+    /// <summary>
+    /// Converts valid text to the canonical spelling that rules and settings use, if the format accepts several spellings.
+    /// </summary>
     public Func<string, string> Normalize { get; init; } = text => text;
 
-    /// <summary>A text of this form may hold a password or a key, so that no message repeats it.</summary>
+    /// <summary>True if the text may contain a password or a key, and so must not appear in messages.</summary>
     public bool IsSensitive { get; init; }
 
     /// <summary>Suggests a replacement for invalid text, or null.</summary>
     public Func<string, string?> Hint { get; init; } = _ => null;
 
-    /// <summary>Suggests the text for somebody who wrote it as a YAML list of its parts, or null.</summary>
+    /// <summary>Suggests the correct text when the user wrote its parts as a YAML list; returns null if there is no suggestion.</summary>
     public Func<IReadOnlyList<string>, string?> ListHint { get; init; } = _ => null;
 
-    /// <summary>A '$' would let a line break at the end pass, so control characters are refused first.</summary>
+    /// <summary>
+    /// Checks the text against the format. Control characters are rejected first, because '$' also matches before a trailing line break.
+    /// </summary>
     public bool IsValid(string text) => text.Length <= LongestText && !text.Any(char.IsControl) && Matches(text) && Accepts(text);
 
     /// <summary>
-    /// A matcher without backtracking takes linear time whatever somebody writes, but milliseconds to build. So it takes over only after a
-    /// text that the ordinary one is slow with. Both give the same answers.
+    /// Matches with the default regex engine, and switches to the non-backtracking engine after a timeout. That engine gives the same
+    /// results in linear time for any input, but takes milliseconds to build.
     /// </summary>
     private bool Matches(string text)
     {

@@ -6,8 +6,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Deletes a path from a document (pkg/machinery/config/configloader/internal/decoder/selector.go). A field that a struct
-/// has can be deleted although it is not set; anything else that is not there is an error.
+/// Deletes a path from a document (pkg/machinery/config/configloader/internal/decoder/selector.go). Deleting an unset struct field is
+/// allowed; deleting anything else that is missing is an error.
 /// </summary>
 internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings, MapEdits edits)
 {
@@ -24,7 +24,8 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
     ];
 
     /// <summary>
-    /// Before 1.12 Talos finds nothing inside maps without a type, such as kubelet's own config, and elements by their texts only.
+    /// False before Talos 1.12, which cannot delete inside untyped maps, such as the kubelet config, and matches list elements only by
+    /// string fields.
     /// </summary>
     private readonly bool _findsAll = talos.IsAtLeast(1, 12);
 
@@ -62,7 +63,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
             : "only existing fields can be deleted; check the config with the earlier patches applied";
     }
 
-    /// <summary>Null when done, or what was missing.</summary>
+    /// <summary>Returns null on success, or the reason why the lookup failed.</summary>
     private string? Delete(MergeType type, YamlNode? node, DeleteSelector selector, int depth)
     {
         var isValueStruct = type is { Form: MergeForm.Struct, Pointer: false };
@@ -92,7 +93,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         var name = selector.Path[depth];
         if (!type.Fields.TryGetValue(name, out var field))
         {
-            // Not Talos' as we know it; when the config has it all the same, it is as good as a map's key.
+            // The known Talos types lack this field. If the config has it anyway, treat it as a map key.
             return edits.Find(map, name) is null
                 ? $"{name} is not a field here"
                 : Key(new MergeType(MergeForm.Unknown), map!, selector, depth);
@@ -117,7 +118,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         return null;
     }
 
-    /// <summary>Talos prints no maps and lists that a delete has emptied; a struct that was emptied is still there.</summary>
+    /// <summary>True for a map or list that a delete has emptied, which Talos then omits. Talos keeps an emptied struct.</summary>
     private bool IsEmptied(MergeType type, YamlNode? node) =>
         node switch
         {
@@ -165,7 +166,9 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         return $"no element of {Step(selector, depth - 1)} has {key}: {selector.Value}";
     }
 
-    /// <summary>Talos compares as text, which numbers, booleans, lists and structs do not have: by those nothing is found.</summary>
+    /// <summary>
+    /// True if a list element matches the selector. Talos compares strings, so numbers, booleans, lists and structs never match.
+    /// </summary>
     private bool Matches(MergeType type, YamlMappingNode element, string key, string value)
     {
         if (type.Form == MergeForm.Unknown)

@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Takes every <c>$patch: delete</c> out of a patch document, together with the maps and lists that hold nothing else, and
-/// tells whether anything is left to merge (pkg/machinery/config/configloader/internal/decoder/delete.go).
+/// Extracts every <c>$patch: delete</c> from a patch document, removes the maps and lists that contain nothing else, and reports whether
+/// anything is left to merge (pkg/machinery/config/configloader/internal/decoder/delete.go).
 /// </summary>
 internal sealed class DeleteExtractor(PatchFindings findings)
 {
@@ -16,7 +16,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
     private readonly List<DeleteSelector> _selectors = [];
     private YamlMappingNode _root = new();
 
-    /// <summary>The deletes of <paramref name="root"/> in their order; the document itself is pruned.</summary>
+    /// <summary>Returns the delete directives of <paramref name="root"/> in order, and removes them from the document.</summary>
     /// <param name="isEmpty">True when nothing but the document's own version, kind or name is left.</param>
     public IReadOnlyList<DeleteSelector> Extract(YamlMappingNode root, out bool isEmpty)
     {
@@ -28,7 +28,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
     private static bool IsBare(YamlMappingNode root) =>
         root.Children.All(pair => pair.Key.KeyText() is "version" or "kind" or "name" && pair.Value is YamlScalarNode);
 
-    /// <summary>True when the node goes away.</summary>
+    /// <summary>Returns true when the node must be removed from its parent.</summary>
     private bool Visit(YamlNode node, bool inList) =>
         node switch
         {
@@ -139,7 +139,9 @@ internal sealed class DeleteExtractor(PatchFindings findings)
         _selectors.Add(new DeleteSelector(identity, [.. _path], key, text!, at));
     }
 
-    /// <summary>By what the document says of itself, without asking whether its kind has names: so does Talos.</summary>
+    /// <summary>
+    /// Builds the identity from the document's own fields. Like Talos, this does not check whether the kind supports names.
+    /// </summary>
     private (string, string, string?)? Identify(YamlNode at, string path)
     {
         var apiVersion = _root.Find("apiVersion").TextOrNothing();

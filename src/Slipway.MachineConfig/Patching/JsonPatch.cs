@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// RFC 6902 on YAML nodes. Talos refuses it on configs of several documents, and configs that Talos 1.12 and later generate
-/// always have several.
+/// Applies RFC 6902 patches to YAML nodes. Talos rejects such patches for multi-document configs, which Talos 1.12 and later always
+/// generate.
 /// </summary>
 internal static class JsonPatch
 {

@@ -5,8 +5,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Reads a JSON patch that is written as JSON into nodes. A YAML parser reads most JSON too, but not surrogate pairs in
-/// escapes, nor tabs as indentation.
+/// Parses a JSON patch in JSON syntax into YAML nodes. A YAML parser reads most JSON, but not escaped surrogate pairs or tab indentation.
 /// </summary>
 internal static class JsonPatchReader
 {
@@ -27,7 +26,7 @@ internal static class JsonPatchReader
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            // Not JSON after all (or text with half a surrogate pair): perhaps it is YAML in flow style, which has findings of its own.
+            // The text is invalid JSON or has an unpaired surrogate. It may be flow-style YAML, whose parser reports its own findings.
             return null;
         }
     }
@@ -40,7 +39,7 @@ internal static class JsonPatchReader
                 var map = new YamlMappingNode();
                 foreach (var property in element.EnumerateObject())
                 {
-                    // The last of equal names wins, as in Go's decoder.
+                    // For duplicate names the last value wins, as in Go's decoder.
                     map.Children[new YamlScalarNode(property.Name) { Style = ScalarStyle.Plain }] = Node(property.Value);
                 }
 

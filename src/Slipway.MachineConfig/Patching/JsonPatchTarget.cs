@@ -5,14 +5,14 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// The document that RFC 6902 operations work on. As in the library that Talos uses, a negative index counts from a list's
-/// end, and a test for null passes where there is nothing.
+/// The document that RFC 6902 operations modify. As in the library that Talos uses, a negative index counts from the end of a list, and a
+/// test for null passes for a missing value.
 /// </summary>
 internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
 {
     public YamlNode Root { get; private set; } = root;
 
-    /// <summary>Null when done, or why not.</summary>
+    /// <summary>Runs one operation. Returns null on success, or the reason for the failure.</summary>
     public string? Run(string operation, string path, string? from, YamlNode? value) =>
         operation switch
         {
@@ -45,7 +45,7 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
         return NodeComparer.Same(Flushed(found!), expected) ? null : $"the value at {path} is different";
     }
 
-    /// <summary>For a value that is read as a whole.</summary>
+    /// <summary>Flushes pending edits before a map or list is read as a whole.</summary>
     private YamlNode Flushed(YamlNode node)
     {
         if (node is not YamlScalarNode)
@@ -96,7 +96,7 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
 
     private string? Remove(string path) => path.Length == 0 ? "the whole config cannot be removed" : Replace(path, null);
 
-    /// <param name="value">Null takes the old one away.</param>
+    /// <param name="value">The new value, or null to remove the old value.</param>
     private string? Replace(string path, YamlNode? value)
     {
         if (path.Length == 0)

@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Patches append to lists even what is there already. In lists that are sets by their nature, the second of two equal items
-/// says nothing; elsewhere an order or a repetition may mean something, and they are left alone.
+/// Removes duplicates from lists that represent sets, because patches append items even if they are already present. Other lists are left
+/// unchanged, since their order or repetition may matter.
 /// </summary>
 internal static class ListDuplicates
 {
@@ -20,8 +20,8 @@ internal static class ListDuplicates
         "servers",
         "validSubnets",
         "endpoints",
-        // Kernel modules, udev rules, registry mirrors, trusted CAs, seccomp profiles, limits and kernel arguments: loading, matching or
-        // asking one twice is doing it once.
+        // Repeating a kernel module, udev rule, registry mirror, trusted CA, seccomp profile, limit or kernel argument has no additional
+        // effect.
         "modules",
         "rules",
         "mirrors",
@@ -30,7 +30,7 @@ internal static class ListDuplicates
         "seccompProfiles",
         "rlimits",
         "extraKernelArgs",
-        // Exemptions of PodSecurity: the API server does not start when one is listed twice, and Talos lists kube-system already
+        // PodSecurity exemptions. The API server does not start if an exemption is listed twice, and Talos already lists kube-system
         // (Kubernetes: pod-security-admission/admission/api/validation).
         "namespaces",
         "runtimeClasses",

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Patching;
 
-/// <summary>Equality of YAML values: key order, quotes and spelling do not count, types do.</summary>
+/// <summary>Compares YAML values by type and content, ignoring key order, quotes and spelling.</summary>
 internal static class NodeComparer
 {
     public static IEqualityComparer<YamlNode> Instance { get; } =
@@ -23,7 +23,7 @@ internal static class NodeComparer
             _ => false,
         };
 
-    /// <summary>Type and value of a scalar: <c>0x10</c> and <c>16</c> are one, <c>"16"</c> is another.</summary>
+    /// <summary>Returns the type and canonical text of a scalar: <c>0x10</c> equals <c>16</c>, but differs from <c>"16"</c>.</summary>
     public static (YamlScalarKind Type, string Text) Canonical(YamlScalarNode scalar)
     {
         var type = Scalars.TypeOf(scalar);

@@ -7,15 +7,15 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Decodes documents as Talos does before it merges them: a kind or field that it does not know is an error, and so is a value that
-/// the field cannot hold.
+/// Checks that documents decode as Talos requires before a merge. An unknown kind, an unknown field or a value that does not fit its field
+/// is an error.
 /// </summary>
 internal static class PatchCheck
 {
-    /// <summary>The release that is asked when nobody names one: the newest of the tables.</summary>
+    /// <summary>The newest Talos release in the schema tables, used when the caller specifies no version.</summary>
     public static ReleaseVersion Newest { get; } = new(FieldCatalog.Talos.Newest.Major, FieldCatalog.Talos.Newest.Minor, 0);
 
-    /// <param name="file">The name that findings carry.</param>
+    /// <param name="file">The file name to use in findings.</param>
     public static IReadOnlyList<Diagnostic> Check(string file, IReadOnlyList<ConfigDocument> documents, ReleaseVersion talos)
     {
         var found = new List<Diagnostic>();

@@ -9,9 +9,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Writes the values of a patch as Talos has them once it has decoded them into their fields: a number in a field of text is text (and so
-/// in quotes), a word of YAML 1.1 in a field of booleans is true or false, nothing as a value in a map of texts is empty text, and nothing
-/// as an item of a list is no item. The result matches Talos' view. The config itself is left as it was written.
+/// Normalizes the values of a patch to what Talos has after decoding. A number in a string field becomes a quoted string, and a YAML 1.1
+/// word in a boolean field becomes true or false. A null in a string map becomes an empty string, and a null list item is dropped. The
+/// config being patched is not normalized.
 /// </summary>
 internal static class PatchDecoding
 {

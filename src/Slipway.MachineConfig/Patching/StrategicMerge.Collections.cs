@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Patching;
 
-/// <summary>Maps, lists and what has no type.</summary>
+/// <summary>Merges maps, lists and untyped values.</summary>
 internal sealed partial class StrategicMerge
 {
     private YamlNode? Map(MergeType type, YamlNode? left, YamlNode right, string path)
@@ -27,7 +27,7 @@ internal sealed partial class StrategicMerge
         }
 
         MergeKeys(leftMap, rightMap, (name, before, after) =>
-            // An argument is replaced as a whole. The value in a pointer, map or interface may be nil, which counts as absent.
+            // An argument is replaced as a whole. A nil pointer, map or interface value counts as absent.
             type.Form == MergeForm.Arguments
             || before is null
             || (type.Of.HoldsNil && before.IsNil())
@@ -39,7 +39,7 @@ internal sealed partial class StrategicMerge
 
     private static void MergeKeys(YamlMappingNode left, YamlMappingNode right, Func<string, YamlNode?, YamlNode, YamlNode?> merge)
     {
-        // Looked up once: a search for each key would make two large maps quadratic.
+        // Build a dictionary first, because searching for each key would take quadratic time on large maps.
         var known = left.Children.ToDictionary(pair => pair.Key.KeyText(), pair => pair.Value, StringComparer.Ordinal);
         foreach (var (key, value) in right.Children)
         {
@@ -85,7 +85,7 @@ internal sealed partial class StrategicMerge
         }
     }
 
-    /// <summary>Two values that Talos decodes without a type: they merge only when they decode to the same Go type.</summary>
+    /// <summary>Merges two untyped values, which Talos allows only when they decode to the same Go type.</summary>
     private YamlNode Dynamic(YamlNode left, YamlNode right, string path)
     {
         switch (left, right)
@@ -115,7 +115,10 @@ internal sealed partial class StrategicMerge
         }
     }
 
-    /// <summary>A field that the table does not have, of a newer Talos perhaps: maps by key, lists append, the rest replaces.</summary>
+    /// <summary>
+    /// Merges a field that is missing from the type table, perhaps from a newer Talos. Maps merge by key, lists are appended, and other
+    /// values are replaced.
+    /// </summary>
     private static YamlNode Unknown(YamlNode? left, YamlNode right)
     {
         switch (left, right)
@@ -131,7 +134,9 @@ internal sealed partial class StrategicMerge
         }
     }
 
-    /// <summary>Certificate and key: what the patch leaves out becomes empty, as it decodes to no bytes rather than to nothing.</summary>
+    /// <summary>
+    /// Merges a certificate and key pair. A field that the patch omits is cleared, because it decodes to empty bytes instead of nil.
+    /// </summary>
     private YamlNode? Pem(MergeType type, YamlNode? left, YamlNode right, string path)
     {
         if (right is not YamlMappingNode rightMap)

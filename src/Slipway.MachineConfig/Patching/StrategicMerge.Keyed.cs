@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Patching;
 
-/// <summary>Lists whose elements are known by a key.</summary>
+/// <summary>Merges lists whose elements are identified by a key.</summary>
 internal sealed partial class StrategicMerge
 {
     private YamlNode? Keyed(MergeType type, YamlNode? left, YamlNode right, string path)
@@ -25,7 +25,7 @@ internal sealed partial class StrategicMerge
             return left;
         }
 
-        // Even without a left side the elements go in one by one: two of the patch's own may have the same key.
+        // Merge the elements one by one even if the config has no list, because two elements of the patch may have the same key.
         var list = left as YamlSequenceNode ?? new YamlSequenceNode();
         var known = list.Children.Count;
         var index = new KeyIndex(type, list);
@@ -51,7 +51,7 @@ internal sealed partial class StrategicMerge
         }
 
         var swap = type.Form == MergeForm.KeyedSwap;
-        // For a swap Talos indexes the list before it starts, and the last of equal elements wins.
+        // For a swap, Talos indexes only the original list, and the last element with a matching key wins.
         var at = swap
             ? index.Matches(type.Names[0], rightMap).TakeWhile(place => place < known).LastOrDefault(-1)
             : index.Matches(KeyOf(type, rightMap), rightMap).FirstOrDefault(-1);
@@ -68,11 +68,14 @@ internal sealed partial class StrategicMerge
             Struct(type.Of.Struct!, (YamlMappingNode)list.Children[at], rightMap, path);
         }
 
-        // A merge may have given the element another key.
+        // The merge may have changed the element's key.
         index.Add(at < 0 ? list.Children.Count - 1 : at);
     }
 
-    /// <summary>With one key, zero is a key like any other; with several, the first that is there decides.</summary>
+    /// <summary>
+    /// Chooses the key field to match on. A single key field is used even if its value is zero; among several, the first non-empty field is
+    /// used.
+    /// </summary>
     private static string? KeyOf(MergeType type, YamlMappingNode right) =>
         type.Names.Count == 1
             ? type.Names[0]
@@ -112,7 +115,7 @@ internal sealed partial class StrategicMerge
 
     private static decimal Number(YamlNode? node) => node is YamlScalarNode scalar ? Scalars.Number(scalar) ?? 0 : 0;
 
-    /// <summary>The places of a list's elements by the text of their keys: comparing each with all others is quadratic.</summary>
+    /// <summary>Indexes the positions of list elements by key value, which avoids a quadratic search.</summary>
     private sealed class KeyIndex(MergeType type, YamlSequenceNode list)
     {
         private readonly Dictionary<(string Key, string Value), SortedSet<int>> _places = [];
@@ -131,7 +134,7 @@ internal sealed partial class StrategicMerge
             }
         }
 
-        /// <summary>Places of the elements that have the same key, in order; none without a key.</summary>
+        /// <summary>Returns the positions of the elements with the same key value, in order; empty if the key is null.</summary>
         public IEnumerable<int> Matches(string? key, YamlMappingNode right) =>
             key is not null && _places.TryGetValue((key, KeyValue(key, right)), out var places)
                 ? places.Where(place => Same(type.Of.Struct!, key, (YamlMappingNode)list.Children[place], right))

@@ -6,15 +6,17 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Talos' strategic merge (pkg/machinery/config/merge/merge.go) on YAML nodes. Talos merges decoded structs; this class asks
-/// the table of types what the decoder would have made of each node, and leaves everything else as it was written.
+/// Implements Talos' strategic merge (pkg/machinery/config/merge/merge.go) on YAML nodes. Talos merges decoded structs, so this class looks
+/// up each node's Go type in the type table. Everything else stays as it was written.
 /// </summary>
 internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings findings)
 {
-    /// <summary>Before 1.12 a zero counts as little below a pointer as elsewhere.</summary>
+    /// <summary>
+    /// From Talos 1.12, an explicit zero behind a pointer overrides the existing value. Earlier versions ignore it like any other zero.
+    /// </summary>
     private readonly bool _zeroesOverride = talos >= new ReleaseLine(1, 12);
 
-    /// <summary>The patch document: the place of a finding about what the patch does not say.</summary>
+    /// <summary>The patch document, used as the location of findings about fields that the patch omits.</summary>
     private YamlNode? _patch;
 
     /// <summary>Merges a patch document into its counterpart, in place.</summary>
@@ -31,7 +33,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
         }
     }
 
-    /// <summary>Merges two values; null for none. <paramref name="left"/> is changed in place where it is a collection.</summary>
+    /// <summary>Merges two values, where null means absent. If <paramref name="left"/> is a collection, it is modified in place.</summary>
     /// <param name="overwrite">True below a pointer, where an explicit zero overrides the existing value.</param>
     private YamlNode? Value(MergeType type, YamlNode? left, YamlNode? right, string path, bool overwrite = false)
     {
@@ -95,7 +97,9 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
             };
     }
 
-    /// <summary>A value that Talos' merge drops because the patch names its struct and not the value.</summary>
+    /// <summary>
+    /// Drops a value and warns about it, because Talos clears this field when a patch contains its struct but omits the field.
+    /// </summary>
     private YamlNode? Lost(MergeType type, YamlNode? left, string path)
     {
         if (left.IsNil() || (type.Form == MergeForm.Boolean && left.Text() is "false" or "False" or "FALSE"))
@@ -116,7 +120,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
     {
         if (right.IsNil())
         {
-            // A struct that is a value is there on both sides, with zeroes in it.
+            // A non-pointer struct exists on both sides even when omitted, so its zero values are still merged.
             if (left is YamlMappingNode present && type.Losing.Count > 0)
             {
                 Struct(type, present, new YamlMappingNode(), path);

@@ -7,16 +7,16 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Patching;
 
 /// <summary>
-/// Applies the documents of one strategic merge patch in their order (pkg/machinery/config/configpatcher/strategic.go): the
-/// deletes of a document first, then what is left of it; a document without counterpart is appended, a delete without
-/// one is nothing.
+/// Applies the documents of one strategic merge patch in order (pkg/machinery/config/configpatcher/strategic.go). Each document's deletes
+/// run first, and then the rest is merged. If the config has no matching document, the patch document is appended and its deletes are
+/// ignored.
 /// </summary>
 internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, SourceMap sources, PatchFindings findings)
 {
-    /// <summary>From this many documents on, a search through the whole config for each would cost more than an index.</summary>
+    /// <summary>The document count from which an index is cheaper than searching the config for each document.</summary>
     private const int Many = 50;
 
-    /// <summary>Of each document of this patch the first line.</summary>
+    /// <summary>The first line of each document in this patch.</summary>
     private readonly Dictionary<(string, string, string?), int> _lines = [];
 
     private readonly MapEdits _edits = new();
@@ -77,7 +77,7 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
             _edits.Flush(target.Root);
             if (target.IsLegacy && !MachineConfigText.IsLegacy(target.Root))
             {
-                // Talos prints the two sections also when there is nothing in them; without either it would not know the document again.
+                // Talos prints the machine and cluster sections even when empty. It needs at least one of them to recognize the document.
                 target.Root.Put("machine", new YamlScalarNode("null") { Style = ScalarStyle.Plain });
             }
         }
@@ -165,10 +165,10 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
 }
 
 /// <summary>One <c>$patch: delete</c> of a patch.</summary>
-/// <param name="Identity">The document that it is in.</param>
+/// <param name="Identity">The document that contains the directive.</param>
 /// <param name="Path">Keys from the top of the document; a list element is <c>[i]</c>. Empty for the whole document.</param>
 /// <param name="Key">For a list element, the key by which it is found; null otherwise.</param>
-/// <param name="At">Where it stands in the patch.</param>
+/// <param name="At">The directive's location in the patch.</param>
 internal sealed record DeleteSelector(
     (string ApiVersion, string Kind, string? Name) Identity,
     IReadOnlyList<string> Path,

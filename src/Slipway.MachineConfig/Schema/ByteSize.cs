@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>Reads sizes as Talos does, which leaves it to humanize.ParseBytes of github.com/dustin/go-humanize.</summary>
+/// <summary>Parses sizes as Talos does, with the rules of humanize.ParseBytes from github.com/dustin/go-humanize.</summary>
 internal static class ByteSize
 {
     private const string Prefixes = "kmgtpe";
 
     private static readonly SearchValues<char> s_number = SearchValues.Create("0123456789.,");
 
-    /// <summary>False when the text is no size, or one beyond 64 bits.</summary>
+    /// <summary>Returns false when the text is not a size or exceeds 64 bits.</summary>
     public static bool TryParse(string text, out decimal bytes)
     {
         bytes = 0;

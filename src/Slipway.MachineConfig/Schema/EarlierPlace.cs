@@ -2,16 +2,20 @@ using Slipway.MachineConfig.Documents;
 
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>The place of a document's setting in the v1alpha1 document: a line of earlier-places.txt.</summary>
+/// <summary>
+/// Maps a setting of a newer document to its previous path in the v1alpha1 document. Represents one line of earlier-places.txt.
+/// </summary>
 /// <param name="Field">Null for the whole document.</param>
 internal sealed record EarlierPlace(string Kind, string? Field, string Path)
 {
     public static IReadOnlyList<EarlierPlace> All => field ??= [.. EmbeddedTable.Lines("earlier-places.txt").Select(Parse)];
 
-    /// <summary>Such as <c>KubeNodeConfig.labels</c>.</summary>
+    /// <summary>The current location of the setting, such as <c>KubeNodeConfig.labels</c>.</summary>
     public string Now => Field is null ? Kind : $"{Kind}.{Field}";
 
-    /// <summary>The paths for the fields that a document has; all of its kind when it has none of them.</summary>
+    /// <summary>
+    /// Returns the v1alpha1 paths of the fields that the document sets, or all paths for its kind if it sets none of them.
+    /// </summary>
     public static IReadOnlyList<string> FindPaths(ConfigDocument document)
     {
         var places = All.Where(place => place.Kind == document.Kind).ToList();
@@ -19,7 +23,7 @@ internal sealed record EarlierPlace(string Kind, string? Field, string Path)
         return [.. (used.Count > 0 ? used : places).Select(place => place.Path)];
     }
 
-    /// <summary>The nearest place around a dotted path of the v1alpha1 document; null when it has not moved.</summary>
+    /// <summary>Returns the most specific entry that covers a dotted v1alpha1 path; null if the setting has not moved.</summary>
     public static EarlierPlace? Around(string path) =>
         All.Where(place => $"{path}.".StartsWith($"{place.Path}.", StringComparison.Ordinal)).MaxBy(place => place.Path.Length);
 

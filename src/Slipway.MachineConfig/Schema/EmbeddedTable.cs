@@ -1,9 +1,9 @@
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>Tables that are data, not code, and travel inside the assembly.</summary>
+/// <summary>Reads data tables that are embedded in the assembly.</summary>
 internal static class EmbeddedTable
 {
-    /// <summary>The lines of a table without comments and empty ones.</summary>
+    /// <summary>Returns the lines of a table, without comments and empty lines.</summary>
     public static IEnumerable<string> Lines(string name)
     {
         using var stream = typeof(EmbeddedTable).Assembly.GetManifestResourceStream(name)

@@ -1,6 +1,9 @@
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>The table of schema-fields.txt: a tree by indentation, <c>KIND SINCE</c> and below it <c>NAME TYPE SINCE GONE</c>.</summary>
+/// <summary>
+/// The field catalog in schema-fields.txt, an indented tree. Each <c>KIND SINCE</c> line is followed by <c>NAME TYPE SINCE GONE</c> lines
+/// for its fields.
+/// </summary>
 internal sealed class FieldCatalog
 {
     private static readonly Lazy<FieldCatalog> s_talos = new(() => new FieldCatalog(EmbeddedTable.Lines("schema-fields.txt")));
@@ -34,19 +37,21 @@ internal sealed class FieldCatalog
 
     public static FieldCatalog Talos => s_talos.Value;
 
-    /// <summary>The newest line that the table knows; of what comes after it nothing can be said.</summary>
+    /// <summary>The newest Talos minor version in the table. Later versions are unknown.</summary>
     public ReleaseLine Newest { get; }
 
     public IReadOnlyDictionary<string, CatalogField> Kinds => _kinds;
 }
 
-/// <summary>A field, or a whole document kind, and since when Talos knows it.</summary>
-/// <param name="Since">The first line whose schema has it; the oldest schema is that of 1.8, so 1.8 means 1.8 or before.</param>
+/// <summary>A field or document kind, with the Talos version that introduced it.</summary>
+/// <param name="Since">
+/// The first minor version whose schema contains the field. The oldest schema is 1.8, so 1.8 means 1.8 or earlier.
+/// </param>
 internal sealed record CatalogField(string Name, string Type, ReleaseLine Since)
 {
     private readonly Dictionary<string, CatalogField> _children = new(StringComparer.Ordinal);
 
-    /// <summary>By name; <c>*</c> is any key of a map and <c>-</c> an element of a list.</summary>
+    /// <summary>The child fields by name; <c>*</c> matches any map key and <c>-</c> matches a list element.</summary>
     public IReadOnlyDictionary<string, CatalogField> Children => _children;
 
     public void Add(CatalogField child) => _children[child.Name] = child;

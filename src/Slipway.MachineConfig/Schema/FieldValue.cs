@@ -7,26 +7,26 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Schema;
 
 /// <summary>
-/// Decides whether Talos can decode one value into a field: what go-yaml takes for the field's Go type, and what the type's own
-/// UnmarshalText or UnmarshalYAML takes (pkg/machinery/config/types, pkg/machinery/nethelpers).
+/// Checks whether Talos can decode a value into a field. Both go-yaml and the Go type's own UnmarshalText or UnmarshalYAML must accept the
+/// value (pkg/machinery/config/types, pkg/machinery/nethelpers).
 /// </summary>
 internal static partial class FieldValue
 {
-    /// <summary>The release whose YAML library reads an unquoted date as a date, also where text is wanted.</summary>
+    /// <summary>The first release whose YAML library reads an unquoted date as a date even in a string field.</summary>
     private static readonly ReleaseLine s_dates = new(1, 14);
 
-    /// <summary>The release whose YAML library no longer cuts 1.5 to 1.</summary>
+    /// <summary>The first release whose YAML library does not truncate 1.5 to 1.</summary>
     private static readonly ReleaseLine s_wholeNumbers = new(1, 13);
 
-    /// <summary>The release that takes a negative size, which stands for the space to leave free.</summary>
+    /// <summary>The first release that accepts a negative size, which means the space to leave free.</summary>
     private static readonly ReleaseLine s_negativeSizes = new(1, 13);
 
-    /// <summary>Says what was expected; null when the value fits.</summary>
+    /// <summary>Describes the expected value; null when the value is valid.</summary>
     public static string? Expected(MergeType type, YamlScalarNode scalar, ReleaseLine talos)
     {
         if (scalar.Value == Sensitive.Mask)
         {
-            // A redacted config can be checked too.
+            // Accept the mask so that a redacted config can be validated.
             return null;
         }
 
@@ -68,7 +68,7 @@ internal static partial class FieldValue
         && number >= type.Least
         && decimal.Truncate(number) <= type.Most;
 
-    /// <summary>A zone may follow an IPv6 address.</summary>
+    /// <summary>True for an IP address. An IPv6 address may include a zone.</summary>
     public static bool IsAddress(string text) =>
         text.Split('%', 2) is [var address, { Length: > 0 }]
             ? address.Contains(':', StringComparison.Ordinal) && IpText.TryParse(address, out _)

@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig.Schema;
 /// <summary>Reads durations as Go's time.ParseDuration does.</summary>
 internal static partial class GoDuration
 {
-    /// <summary>Null when the text is no duration.</summary>
+    /// <summary>Returns the duration in nanoseconds; null when the text is not a duration.</summary>
     public static decimal? Nanoseconds(string text)
     {
         if (text is "0" or "+0" or "-0")

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>Refuses what Go's url.Parse refuses, which is little: a relative path is a URL to it.</summary>
+/// <summary>Validates URLs as Go's url.Parse does. That parser is lenient and accepts even a relative path.</summary>
 internal static partial class GoUrl
 {
     public static bool IsValid(string text)
@@ -16,7 +16,8 @@ internal static partial class GoUrl
         var rest = text[scheme.Length..].Split('#', 2)[0].Split('?', 2)[0];
         if (!rest.StartsWith('/'))
         {
-            // After a scheme this is opaque; without one, 10.0.0.1:6443 could be either.
+            // With a scheme, this is an opaque URL. Without a scheme, a colon in the first segment (10.0.0.1:6443) is ambiguous and
+            // rejected.
             return scheme.Success || !rest.Split('/', 2)[0].Contains(':', StringComparison.Ordinal);
         }
 

@@ -1,8 +1,8 @@
 namespace Slipway.MachineConfig.Schema;
 
 /// <summary>
-/// How Talos' merge (pkg/machinery/config/merge/merge.go) treats a value. The merge works on decoded Go structs, where an
-/// absent field and a zero one are the same, so what a patch can say depends on the Go type.
+/// How Talos' merge (pkg/machinery/config/merge/merge.go) treats a value. The merge works on decoded Go structs, where an absent field
+/// equals a zero value, so what a patch can express depends on the Go type.
 /// </summary>
 internal enum MergeForm
 {
@@ -15,7 +15,7 @@ internal enum MergeForm
     /// <summary>A number that may be written in other ways, such as a size with a unit. Zero never overrides.</summary>
     Amount,
 
-    /// <summary>A duration of no length never overrides.</summary>
+    /// <summary>A zero duration never overrides.</summary>
     Duration,
 
     /// <summary>Always overrides, also when absent: an absent boolean is false.</summary>
@@ -24,25 +24,25 @@ internal enum MergeForm
     /// <summary>The enumeration's first name is zero and never overrides.</summary>
     Enumeration,
 
-    /// <summary>Bytes given as text; replaced when given at all.</summary>
+    /// <summary>Bytes written as text; any value in the patch replaces the existing value.</summary>
     Bytes,
 
-    /// <summary>Merged by the parts of a URL: what the patch's URL does not have stays.</summary>
+    /// <summary>Merged by URL component; components that the patch omits are kept.</summary>
     Url,
 
     /// <summary>Always overrides, also when absent: sizes and CEL expressions have such a Merge method.</summary>
     Always,
 
-    /// <summary>Cannot be merged with another: Talos reports an error when both sides have one.</summary>
+    /// <summary>Cannot be merged: Talos reports an error when both the config and the patch have a value.</summary>
     Fixed,
 
-    /// <summary>Anything; two sides must be of one type.</summary>
+    /// <summary>An untyped value; the config and the patch must use the same type.</summary>
     Any,
 
-    /// <summary>Key by key.</summary>
+    /// <summary>Merged key by key.</summary>
     Map,
 
-    /// <summary>The right side's elements come after the left side's, equal or not.</summary>
+    /// <summary>The patch's elements are appended to the existing elements, including duplicates.</summary>
     List,
 
     /// <summary>Elements with equal keys are merged, others appended.</summary>
@@ -51,15 +51,15 @@ internal enum MergeForm
     /// <summary>Elements with equal keys are replaced, others appended.</summary>
     KeyedSwap,
 
-    /// <summary>Extra arguments: replaced key by key, whole.</summary>
+    /// <summary>Extra arguments: the value of each key in the patch replaces the existing value as a whole.</summary>
     Arguments,
 
-    /// <summary>Certificate and key in base64: an absent one decodes to empty bytes, which replace.</summary>
+    /// <summary>A base64 certificate and key. An omitted field decodes to empty bytes, which replace the existing value.</summary>
     Pem,
 
-    /// <summary>Field by field.</summary>
+    /// <summary>Merged field by field.</summary>
     Struct,
 
-    /// <summary>Not in the table: maps by key, lists append, other values replace.</summary>
+    /// <summary>Not in the type table: maps merge by key, lists are appended, and other values are replaced.</summary>
     Unknown,
 }

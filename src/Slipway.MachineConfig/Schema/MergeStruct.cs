@@ -10,7 +10,7 @@ internal sealed class MergeStruct(string name)
 
     public IReadOnlyDictionary<string, MergeType> Fields => _fields;
 
-    /// <summary>Fields that a patch of this struct changes although it does not name them.</summary>
+    /// <summary>The fields that a patch of this struct resets when it omits them.</summary>
     public IReadOnlyList<(string Name, MergeType Type)> Losing =>
         _losing ??= [.. _fields.Where(pair => Loses(pair.Value)).Select(pair => (pair.Key, pair.Value))];
 

@@ -1,8 +1,8 @@
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>Paths of the v1alpha1 document that a newer document excludes: a line of old-forms.txt.</summary>
-/// <param name="Name">Only the document of this name; null for any.</param>
-/// <param name="Field">Only when the document has this field; null for always.</param>
+/// <summary>The v1alpha1 paths that conflict with a newer document. Represents one line of old-forms.txt.</summary>
+/// <param name="Name">Limits the conflict to the document with this name; null for any name.</param>
+/// <param name="Field">Limits the conflict to documents that have this field; null if it always applies.</param>
 internal sealed record OldForm(string Kind, string? Name, string? Field, IReadOnlyList<(string Path, string? Value)> Excluded)
 {
     private static readonly Lazy<IReadOnlyList<OldForm>> s_all = new(() => [.. EmbeddedTable.Lines("old-forms.txt").Select(Parse)]);

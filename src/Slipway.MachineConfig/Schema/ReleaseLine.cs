@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>A line of Talos releases, such as 1.13.</summary>
+/// <summary>A Talos minor version, such as 1.13.</summary>
 internal readonly record struct ReleaseLine(int Major, int Minor) : IComparable<ReleaseLine>
 {
     public static ReleaseLine ForVersion(ReleaseVersion version) => new(version.Major, version.Minor);
@@ -14,7 +14,7 @@ internal readonly record struct ReleaseLine(int Major, int Minor) : IComparable<
         return new ReleaseLine(int.Parse(parts[0], CultureInfo.InvariantCulture), int.Parse(parts[1], CultureInfo.InvariantCulture));
     }
 
-    /// <summary>True from this release line on.</summary>
+    /// <summary>True for the given minor version or a later one.</summary>
     public bool IsAtLeast(int major, int minor) => this >= new ReleaseLine(major, minor);
 
     public int CompareTo(ReleaseLine other) => (Major, Minor).CompareTo((other.Major, other.Minor));

@@ -27,7 +27,7 @@ internal enum ScalarFormat
     /// <summary><c>10.0.0.0/8</c>.</summary>
     Prefix,
 
-    /// <summary>Bytes in hexadecimal digits, such as a MAC; colons do not count.</summary>
+    /// <summary>Bytes in hexadecimal digits, such as a MAC address; colons are ignored.</summary>
     Hex,
 
     /// <summary>Bytes in base64.</summary>
@@ -48,6 +48,6 @@ internal enum ScalarFormat
     /// <summary>One port as a number, or several as <c>FROM-TO</c>.</summary>
     PortRange,
 
-    /// <summary>One of <see cref="MergeType.Names"/>, in any case.</summary>
+    /// <summary>One of <see cref="MergeType.Names"/>, case-insensitive.</summary>
     Name,
 }

@@ -5,12 +5,11 @@ using System.Text.RegularExpressions;
 namespace Slipway.MachineConfig.Schema;
 
 /// <summary>
-/// The table of merge-types.txt. A line <c>kind KIND STRUCT</c> names the struct of a document kind; a line without
-/// indentation starts a struct; a line with indentation is a field and its type:
-/// <c>*T</c> pointer, <c>list T</c> appended, <c>replace T</c> a list that is replaced, <c>map T</c>, <c>replace-map T</c>,
-/// <c>optional T</c> a list that says something else when it is empty than when it is absent,
-/// <c>merge KEYS T</c> and <c>swap KEYS T</c> keyed lists, <c>pem FIELDS</c>, <c>enum:ZERO,NAMES</c>, or one word.
-/// A second line <c>NAME@1.11 TYPE</c> is the field's type up to that release.
+/// The type table in merge-types.txt. A <c>kind KIND STRUCT</c> line names the struct of a document kind, an unindented line starts a
+/// struct, and an indented line is a field and its type. The types are <c>*T</c> (pointer), <c>list T</c> (appended list), <c>replace T</c>
+/// (replaced list), <c>map T</c>, <c>replace-map T</c>, <c>optional T</c> (list where empty differs from absent), <c>merge KEYS T</c> and
+/// <c>swap KEYS T</c> (keyed lists), <c>pem FIELDS</c>, <c>enum:ZERO,NAMES</c>, or a single word. An additional <c>NAME@1.11 TYPE</c> line
+/// gives the field's type up to that release.
 /// </summary>
 internal sealed partial class TalosTypes
 {
@@ -48,7 +47,7 @@ internal sealed partial class TalosTypes
     /// <summary>The types of the newest Talos.</summary>
     public static TalosTypes Talos { get; } = For(new ReleaseLine(int.MaxValue, 0));
 
-    /// <summary>The types as a release has them.</summary>
+    /// <summary>Returns the types of a given Talos minor version.</summary>
     public static TalosTypes For(ReleaseLine talos) =>
         s_releases.GetOrAdd(talos, line => new TalosTypes(EmbeddedTable.Lines("merge-types.txt"), line));
 
@@ -137,7 +136,10 @@ internal sealed partial class TalosTypes
         };
     }
 
-    /// <summary>The first name is that of zero, and empty when zero has none; <c>1-252</c> stands for as many names.</summary>
+    /// <summary>
+    /// Builds an enumeration. The first word names the zero value and is empty if zero has no name. A range such as <c>1-252</c> expands to
+    /// one name per number.
+    /// </summary>
     private static MergeType Enumeration(string[] words)
     {
         var names = words

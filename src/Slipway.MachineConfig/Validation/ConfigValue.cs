@@ -8,8 +8,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// A value of a config as Talos has it after decoding. An absent value can be queried like the rest and is empty, as in Go. A value that
-/// cannot be decoded is reported by <see cref="KnownFieldsRule"/>; here it is set, and it and what is below it say nothing more.
+/// A config value as Talos sees it after decoding. As in Go, an absent value can be queried and is empty. <see cref="KnownFieldsRule"/>
+/// reports undecodable values; here they count as set, and errors about them or their children are suppressed.
 /// </summary>
 internal sealed class ConfigValue
 {
@@ -41,10 +41,10 @@ internal sealed class ConfigValue
     /// <inheritdoc cref="ValidationContext.IsRendered"/>
     public bool IsRendered => _context.IsRendered;
 
-    /// <summary>True when something is there, be it empty.</summary>
+    /// <summary>True when the value is present, even if it is empty.</summary>
     public bool IsSet => _node is not null || _isUnreadable;
 
-    /// <summary>True for what Go calls the zero value: nothing there, or nothing in it.</summary>
+    /// <summary>True for Go's zero value, whether the value is absent or explicitly zero.</summary>
     public bool IsEmpty =>
         !_isUnreadable
         && (
@@ -78,10 +78,10 @@ internal sealed class ConfigValue
 
     public bool IsTrue => Scalars.IsTrue(_node);
 
-    /// <summary>True when the value is there and false.</summary>
+    /// <summary>True when the value is present and false.</summary>
     public bool IsFalse => IsSet && !IsTrue;
 
-    /// <summary>The elements of a list. Talos drops a null where an element cannot be absent.</summary>
+    /// <summary>The elements of a list. Talos drops null elements unless the element type is a pointer.</summary>
     public IReadOnlyList<ConfigValue> Items =>
         _node is not YamlSequenceNode list
             ? []
@@ -100,7 +100,10 @@ internal sealed class ConfigValue
                     )),
             ];
 
-    /// <summary>The elements, and an error for each null among them: Talos itself falls over those in the lists that it checks.</summary>
+    /// <summary>
+    /// Returns the non-null elements and reports an error for each null, because Talos fails on null elements in the lists that it
+    /// validates.
+    /// </summary>
     public IReadOnlyList<ConfigValue> ItemsWithoutNull()
     {
         foreach (var item in Items.Where(item => !item.IsSet))
@@ -129,10 +132,10 @@ internal sealed class ConfigValue
     public static ConfigValue ForDocument(ValidationContext context, ConfigDocument document) =>
         new(context, TalosTypes.Talos.Document(document.Kind), document.Root, document.Root, "", undecodable: false);
 
-    /// <summary>Names of enumerations are the same in any case.</summary>
+    /// <summary>Compares the value with an enumeration name, ignoring case.</summary>
     public bool Is(string name) => Text.Equals(name, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reports an error here.</summary>
+    /// <summary>Reports an error at this value.</summary>
     public void Error(string message, string? expected = null, string? hint = null)
     {
         if (!_undecodable)
@@ -145,7 +148,7 @@ internal sealed class ConfigValue
     internal void Fault(string stops, string message, string expected, string hint) =>
         _context.Fault(stops, _place, _path, message, expected, hint);
 
-    /// <summary>Reports something here that works, but not as people expect.</summary>
+    /// <summary>Reports a warning at this value, which works but behaves unexpectedly.</summary>
     public void Warning(string message, string? expected = null, string? hint = null) =>
         _context.Warning(_place, _path, message, expected, hint);
 
@@ -170,7 +173,7 @@ internal sealed class ConfigValue
         }
     }
 
-    /// <summary>Reports a text that is there and not of the format.</summary>
+    /// <summary>Reports an error if the text is not empty and does not match the format.</summary>
     public void MustBe(TextFormat format)
     {
         if (Text.Length > 0 && !format.IsValid(Text))
@@ -179,7 +182,7 @@ internal sealed class ConfigValue
         }
     }
 
-    /// <summary>Talos keeps free fields in a map that it makes for the first key.</summary>
+    /// <summary>True for an empty untyped map, which counts as absent because Talos creates the map only for its first key.</summary>
     private static bool IsUntypedAndEmpty(MergeType type, YamlNode node) =>
         type is { Form: MergeForm.Map, Of.Form: MergeForm.Any } && node is YamlMappingNode { Children.Count: 0 };
 

@@ -5,12 +5,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// Resource limits with which Linux lets no container start: setrlimit(2) answers EPERM for more open files than fs.nr_open, even to
-/// root, and EINVAL for a soft limit above the hard one.
+/// Reports resource limits that prevent all containers from starting. setrlimit(2) returns EPERM for an open file limit above fs.nr_open,
+/// even for root, and EINVAL for a soft limit above the hard limit.
 /// </summary>
 internal static class ContainerLimitsRule
 {
-    /// <summary>Linux: fs/file.c, sysctl_nr_open. Talos leaves it.</summary>
+    /// <summary>The Linux default (fs/file.c, sysctl_nr_open), which Talos does not change.</summary>
     private const ulong DefaultOpenFiles = 1_048_576;
 
     public static void Check(ValidationContext context)
@@ -49,7 +49,7 @@ internal static class ContainerLimitsRule
         }
     }
 
-    /// <summary>runc sets them in their order, so the last of a type counts.</summary>
+    /// <summary>Returns the last limit of each type, because runc applies the limits in order.</summary>
     private static IEnumerable<(string? Type, YamlMappingNode Limit)> Limits(ValidationContext context) =>
         context
             .Documents.Where(document => document.Kind == "CRIBaseRuntimeSpecConfig")
@@ -61,7 +61,7 @@ internal static class ContainerLimitsRule
             .GroupBy(limit => limit.Find("type").Text())
             .Select(same => (same.Key, same.Last()));
 
-    /// <summary>A key may have dots or slashes.</summary>
+    /// <summary>Finds fs.nr_open, whose key may be written with a dot or a slash.</summary>
     private static YamlNode? OpenFiles(YamlNode? parameters) =>
         parameters is YamlMappingNode map ? map.Find("fs.nr_open") ?? map.Find("fs/nr_open") : null;
 

@@ -3,10 +3,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>Whether a node can be decoded into a field at all: map, list, or a value that the field's type takes.</summary>
+/// <summary>Checks whether a YAML node has the form that its field requires: a map, a list or a valid scalar.</summary>
 internal static class FormCheck
 {
-    /// <summary>The release whose YAML library refuses {} and [] where one value is wanted.</summary>
+    /// <summary>The first release whose YAML library rejects {} and [] in a scalar field.</summary>
     private static readonly ReleaseLine s_values = new(1, 13);
 
     /// <summary>The expected form, or null when the node fits.</summary>
@@ -21,7 +21,9 @@ internal static class FormCheck
             _ => "one value",
         };
 
-    /// <summary>True for an empty map where Talos' type is a struct, and an empty list where it is bytes: both decode to nothing.</summary>
+    /// <summary>
+    /// True for an empty map in a struct-backed scalar field, or an empty list in a bytes field. Both decode to the zero value.
+    /// </summary>
     public static bool IsNothing(MergeType type, YamlNode node) =>
         node switch
         {

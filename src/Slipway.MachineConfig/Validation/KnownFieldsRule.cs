@@ -7,14 +7,16 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// Fields that the version does not know, and values of another form than the field. Two tables are asked: the schemas say
-/// since when a field is there but hide deprecated ones; Talos' own types have those.
+/// Reports fields that the Talos version does not know, and values of the wrong form. Uses two tables: the schemas record when a field was
+/// added but omit deprecated fields, which Talos' Go types still contain.
 /// </summary>
 internal static class KnownFieldsRule
 {
     private static readonly MergeType s_text = new(MergeForm.Text) { Format = ScalarFormat.Text };
 
-    /// <summary>The placeholder that talosctl writes for a key, and reads again (github.com/siderolabs/crypto/x509).</summary>
+    /// <summary>
+    /// The placeholder that talosctl writes for a redacted key and also accepts as input (github.com/siderolabs/crypto/x509).
+    /// </summary>
     private const string RedactedKey = "******";
 
     public static void Check(ValidationContext context)
@@ -95,7 +97,7 @@ internal static class KnownFieldsRule
             _ => false,
         };
 
-    /// <summary>The value itself, where it cannot be a secret.</summary>
+    /// <summary>Describes a value for a message. Includes its text only if it cannot be a secret.</summary>
     private static string Shown(MergeType type, YamlNode node) =>
         type.Format is ScalarFormat.Any or ScalarFormat.Text or ScalarFormat.Base64 or ScalarFormat.Url or ScalarFormat.Hex
         || node is not YamlScalarNode { Value: { Length: > 0 and < 60 } text }

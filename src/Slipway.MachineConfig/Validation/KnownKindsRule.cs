@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>A kind that the version does not know makes it refuse the whole config.</summary>
+/// <summary>Reports document kinds that the Talos version does not know, because Talos then rejects the whole config.</summary>
 internal static class KnownKindsRule
 {
     public static void Check(ValidationContext context)

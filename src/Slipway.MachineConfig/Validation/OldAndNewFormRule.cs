@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>The old and the new form of one thing together: Talos does not choose, it refuses.</summary>
+/// <summary>Reports a setting that is configured both in v1alpha1 and in its newer document, because Talos rejects such a config.</summary>
 internal static class OldAndNewFormRule
 {
     public static void Check(ValidationContext context)
@@ -30,7 +30,7 @@ internal static class OldAndNewFormRule
     }
 
     /// <summary>
-    /// True when each setting of a section has moved to another document than the section itself: those findings say it all.
+    /// True when every setting in a section has its own conflict finding, which makes a finding for the section redundant.
     /// </summary>
     private static bool IsReportedOnChild(ValidationContext context, string path, YamlNode old) =>
         old is YamlMappingNode { Children.Count: > 0 } map
@@ -41,12 +41,15 @@ internal static class OldAndNewFormRule
             )
         );
 
-    /// <summary>A document that Slipway generated is this Talos' own way to say it, and cannot be deleted by the user.</summary>
+    /// <summary>
+    /// Reports a conflict. The user cannot delete a document that Slipway generated, so in that case the finding says to move the setting
+    /// there.
+    /// </summary>
     private static void Report(ValidationContext context, ConfigDocument document, YamlNode old, string path)
     {
         if (context.IsGenerated(document.Root))
         {
-            // Talos also refuses admissionControl beside a KubeAuthorizerConfig; only the setting's own document is its new place.
+            // Talos also rejects admissionControl next to a KubeAuthorizerConfig. Report only the document that the setting has moved to.
             if (
                 EarlierPlace.Around(path) is { } place
                 && place.Kind != document.Kind
@@ -103,7 +106,7 @@ internal static class OldAndNewFormRule
         ];
     }
 
-    /// <summary>Most fields kept their names when they moved.</summary>
+    /// <summary>Returns the new location of a setting. Most fields kept their names when they moved.</summary>
     private static string NewName(ConfigDocument document, string path)
     {
         var field = EarlierPlace.All.FirstOrDefault(place => place.Kind == document.Kind && place.Path == path)?.Field

@@ -7,8 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// Types in overrides of the container runtime spec. Talos converts them to JSON and decodes that (cri/base_runtime_spec.go), so a
-/// quoted number is a text and fails.
+/// Checks value types in overrides of the container runtime spec. Talos converts the overrides to JSON and decodes that
+/// (cri/base_runtime_spec.go), so a quoted number is a string and fails.
 /// </summary>
 internal static class RuntimeSpecRule
 {
@@ -72,7 +72,7 @@ internal static class RuntimeSpecRule
 
     private static YamlScalarKind? KindOf(YamlNode node) => node is YamlScalarNode scalar ? YamlScalars.KindOf(scalar) : null;
 
-    /// <summary>Numbers in other notations than decimal are left to Talos.</summary>
+    /// <summary>Checks that a decimal number is an integer within the field's range. Other notations are left to Talos.</summary>
     private static bool IsWithin(MergeType type, YamlNode node) =>
         !decimal.TryParse(node.Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
         || (number >= type.Least && number <= type.Most && decimal.Truncate(number) == number);

@@ -3,8 +3,8 @@ using Slipway.MachineConfig.Schema;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// The warnings of 'talosctl validate': every one that the Validate methods under pkg/machinery/config/types return. Those of
-/// RuntimeValidate need the machine, and come with its answer to the config.
+/// Reproduces the warnings of 'talosctl validate', which come from the Validate methods under pkg/machinery/config/types. RuntimeValidate
+/// warnings need the machine, which returns them when the config is applied.
 /// </summary>
 internal static class TalosWarnings
 {
@@ -186,7 +186,10 @@ internal static class TalosWarnings
         }
     }
 
-    /// <summary>Talos takes such a config (Kubernetes: pod-security-admission, admission/api/validation).</summary>
+    /// <summary>
+    /// Warns about duplicate PodSecurity exemptions, which Talos accepts but kube-apiserver rejects (Kubernetes: pod-security-admission,
+    /// admission/api/validation).
+    /// </summary>
     private static void Admission(ConfigValue plugin)
     {
         var exemptions = plugin["configuration"]["exemptions"];

@@ -4,7 +4,9 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>A URL as Go's net/url takes it apart: <c>a.example</c> is a path without a host, and <c>a:1</c> a scheme.</summary>
+/// <summary>
+/// The parts of a URL as Go's net/url parses it: <c>a.example</c> is a path without a host, and <c>a:1</c> has the scheme <c>a</c>.
+/// </summary>
 internal sealed partial record UrlParts(string Scheme, string Host, string Port, string Path, bool IsOpaque)
 {
     public static UrlParts Parse(string text)
@@ -20,7 +22,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Port,
         );
     }
 
-    /// <summary>Reports a URL under which no server can be reached.</summary>
+    /// <summary>Reports a URL that is malformed, has no host or has an invalid port.</summary>
     public static void CheckEndpoint(ConfigValue value)
     {
         var url = Parse(value.Text);
@@ -37,7 +39,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Port,
         }
     }
 
-    /// <summary>Reports a URL of another scheme than <paramref name="schemes"/>.</summary>
+    /// <summary>Reports a URL whose scheme is not one of <paramref name="schemes"/>.</summary>
     public static void CheckScheme(ConfigValue value, params string[] schemes)
     {
         if (value.Text.Length > 0 && !schemes.Contains(Parse(value.Text).Scheme))

@@ -8,8 +8,8 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>A config under validation and where its findings go.</summary>
-/// <param name="sources">Given for a config that was put together from several texts: findings then name the user's own.</param>
+/// <summary>The config being validated and the collection that receives its findings.</summary>
+/// <param name="sources">Set for a config that was assembled from several texts, so that findings point to the user's files.</param>
 internal sealed class ValidationContext(
     string file,
     IReadOnlyList<ConfigDocument> documents,
@@ -32,15 +32,15 @@ internal sealed class ValidationContext(
 
     public ReleaseLine Talos { get; } = ReleaseLine.ForVersion(talos);
 
-    /// <summary>True for a config that was put together here, false for a file that is judged as it is.</summary>
+    /// <summary>True for a config that Slipway rendered; false for a file that is validated as is.</summary>
     public bool IsRendered => sources is not null;
 
-    /// <summary>The document without a kind, when there is one.</summary>
+    /// <summary>The root of the v1alpha1 document, or null if there is none.</summary>
     public YamlMappingNode? Legacy { get; } = documents.FirstOrDefault(document => document.IsLegacy)?.Root;
 
     public string? MachineType => Find("machine.type").Text();
 
-    /// <summary>Init nodes are control planes of old.</summary>
+    /// <summary>True for a control plane, including the legacy machine type "init".</summary>
     public bool IsControlPlane => MachineType is "controlplane" or "init";
 
     /// <summary>A value of the v1alpha1 document by its dotted path.</summary>
@@ -56,8 +56,8 @@ internal sealed class ValidationContext(
     }
 
     /// <summary>
-    /// A setting that a newer Talos has in a document of its own, and its path. The document wins, as in Talos; only what a user wrote in
-    /// the old form goes before a document that Slipway made, since that is what the user wants.
+    /// Returns the value and path of a setting that newer Talos versions keep in a separate document. The document takes precedence, as in
+    /// Talos, except that a user's v1alpha1 value overrides a document that Slipway generated.
     /// </summary>
     /// <param name="field">Dotted path in the document.</param>
     /// <param name="old">Dotted path in v1alpha1.</param>
@@ -81,7 +81,7 @@ internal sealed class ValidationContext(
         return node.IsNil() ? null : node;
     }
 
-    /// <summary>A value of the v1alpha1 document by its dotted path; absent and empty when there is none.</summary>
+    /// <summary>Returns a value of the v1alpha1 document by its dotted path; an unset, empty value if the path is missing.</summary>
     public ConfigValue Value(string path) =>
         path.Split('.')
             .Aggregate(ConfigValue.ForDocument(this, Documents.FirstOrDefault(document => document.IsLegacy) ?? s_nothing), (value, name) =>
@@ -95,7 +95,7 @@ internal sealed class ValidationContext(
     /// <summary>True for a value or document that Slipway itself put into the config.</summary>
     public bool IsGenerated(YamlNode node) => sources is not null && sources.Find(node) is null;
 
-    /// <summary>Of nodes that contradict one another the one that the user wrote; the first when that is none or all.</summary>
+    /// <summary>Returns the first of the conflicting YAML nodes that the user wrote, or the first node if the user wrote none.</summary>
     public YamlNode? Written(params ReadOnlySpan<YamlNode?> nodes)
     {
         foreach (var node in nodes)
@@ -109,7 +109,7 @@ internal sealed class ValidationContext(
         return nodes[0];
     }
 
-    /// <summary>Names the place of a node inside a message: <c> at line 3</c>, or nothing where the user has no such text.</summary>
+    /// <summary>Formats a YAML node's location for a message, such as <c> at line 3</c>; empty for generated content.</summary>
     public string PlaceOf(YamlNode node) =>
         sources is null ? $" at line {node.Start.Line}"
         : sources.Find(node) is { } place ? $" at {place}"
@@ -118,7 +118,7 @@ internal sealed class ValidationContext(
     public void Error(YamlNode? at, string path, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Error, at, path, message, expected, hint);
 
-    /// <summary>An error that stops only the change of one part.</summary>
+    /// <summary>Reports an error that blocks changes to only one part of the cluster.</summary>
     internal void Fault(string stops, YamlNode? at, string path, string message, string? expected, string? hint = null) =>
         Add(Severity.Error, at, path, message, expected, hint, stops: stops);
 
@@ -132,7 +132,9 @@ internal sealed class ValidationContext(
     public void Advice(YamlNode at, string path, string message, string hint) =>
         Add(Severity.Warning, at, path, message, null, hint, isAdvice: true);
 
-    /// <summary>An error, or a warning when the version is newer than what the tables know.</summary>
+    /// <summary>
+    /// Reports an unknown kind or field as an error, or as a warning if the Talos version is newer than the schema tables.
+    /// </summary>
     public void Unknown(YamlNode at, string path, string message, string? hint) =>
         Add(Talos > FieldCatalog.Talos.Newest ? Severity.Warning : Severity.Error, at, path, message, null, hint);
 
@@ -151,7 +153,7 @@ internal sealed class ValidationContext(
         bool isOldForm = false
     )
     {
-        // Rules quote what they refuse, and findings go to terminals and logs: they show of a value what a diff shows.
+        // Messages quote rejected values and end up in terminals and logs, so mask the values as a diff does.
         if (at is YamlScalarNode { Value: { } text } && _masked.Value.TryGetValue(at, out var shown))
         {
             message = Mask(message, text, shown);
@@ -173,7 +175,7 @@ internal sealed class ValidationContext(
         );
     }
 
-    /// <summary>A value stands in quotes, or as words of its own. The same letters inside other words are not the value.</summary>
+    /// <summary>Masks a value where it appears in quotes or as whole words, but not inside other words.</summary>
     private static string Mask(string message, string text, string shown) =>
         message.Contains($"'{text}'", StringComparison.Ordinal)
             ? message.Replace($"'{text}'", $"'{shown}'", StringComparison.Ordinal)

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>Checks that several kinds of documents share. An empty value passes: whether it must be there is another question.</summary>
+/// <summary>Checks that several document kinds share. Empty values pass, because required fields are checked separately.</summary>
 internal static class ValueChecks
 {
     private const int WireguardKeyBytes = 32;
@@ -16,7 +16,7 @@ internal static class ValueChecks
         }
     }
 
-    /// <summary>Zero stands for the default.</summary>
+    /// <summary>Reports a duration below the minimum. Zero passes, because it selects the default.</summary>
     public static void AtLeast(ConfigValue duration, TimeSpan least)
     {
         if (duration.Nanoseconds != 0 && duration.Nanoseconds < least.Ticks * 100m)
@@ -35,7 +35,7 @@ internal static class ValueChecks
 
     public static byte[]? BytesFromBase64(string text) => text.AsSpan().ContainsAny(' ', '\t') ? null : Base64Text.ToBytes(text);
 
-    /// <summary>Networks or addresses that a node's address is compared with; a leading ! excludes.</summary>
+    /// <summary>Validates a list of networks or addresses that filter a node's addresses; a leading ! excludes a match.</summary>
     public static void Subnets(ConfigValue list)
     {
         foreach (var item in list.Items)
@@ -58,7 +58,7 @@ internal static class ValueChecks
         }
     }
 
-    /// <summary>A host and a port, as Go's net.SplitHostPort takes them apart.</summary>
+    /// <summary>Validates a host and port as Go's net.SplitHostPort parses them.</summary>
     public static void HostAndPort(ConfigValue value)
     {
         var colon = value.Text.LastIndexOf(':');
@@ -71,7 +71,7 @@ internal static class ValueChecks
         }
     }
 
-    /// <summary>A list without repeated elements.</summary>
+    /// <summary>Reports each element whose key repeats an earlier key.</summary>
     public static void Distinct<T>(IEnumerable<ConfigValue> values, Func<ConfigValue, T> key, string message)
     {
         var seen = new HashSet<T>();

@@ -41,7 +41,7 @@ internal static class WholeConfigRules
 
     private static readonly string[] s_volumes = ["UserVolumeConfig", "ExistingVolumeConfig"];
 
-    /// <summary>Before 1.14 Talos had none of these.</summary>
+    /// <summary>Runs the rules that Talos added in 1.14.</summary>
     public static void Check(ValidationContext context)
     {
         if (!context.Talos.IsAtLeast(1, 14))
@@ -55,7 +55,7 @@ internal static class WholeConfigRules
         ContainerOrder(context);
     }
 
-    /// <summary>Members find each other by the cluster's ID and secret; KubeSpan finds its peers that way.</summary>
+    /// <summary>Checks that discovery has the cluster ID and secret, and that KubeSpan has discovery to find its peers.</summary>
     private static void Discovery(ValidationContext context)
     {
         var legacy = context.Value("cluster.discovery");
@@ -114,7 +114,7 @@ internal static class WholeConfigRules
         }
     }
 
-    /// <summary>Containers that wait for each other never start.</summary>
+    /// <summary>Reports missing and circular container dependencies, which would prevent containers from starting.</summary>
     private static void ContainerOrder(ValidationContext context)
     {
         var containers = context
@@ -160,7 +160,10 @@ internal static class WholeConfigRules
         return false;
     }
 
-    /// <summary>One such document on a worker makes Talos refuse the whole config (pkg/machinery/config/container/validate.go).</summary>
+    /// <summary>
+    /// Reports control plane documents on a worker. Even one makes Talos reject the whole config
+    /// (pkg/machinery/config/container/validate.go).
+    /// </summary>
     public static void CheckControlPlaneOnly(ValidationContext context)
     {
         if (context.IsControlPlane)
@@ -179,7 +182,7 @@ internal static class WholeConfigRules
         }
     }
 
-    /// <summary>One document for a link, a virtual IP or a volume, whatever its kind.</summary>
+    /// <summary>Checks that each link, virtual IP and volume is configured by only one document, across all kinds.</summary>
     public static void CheckSharedNames(ValidationContext context)
     {
         CheckSharedNames(context, s_links, "link");
@@ -209,13 +212,13 @@ internal static class WholeConfigRules
     }
 
     /// <summary>
-    /// A control plane's config of 1.14 without KubeProxyConfig: the lookup falls back to v1alpha1, where "nothing said" means on
-    /// (pkg/machinery/config/container/container.go, K8sProxyConfig). Deleting the document was meant to do the opposite.
+    /// Warns about a Talos 1.14 control plane config without KubeProxyConfig. Deleting that document does not disable kube-proxy: Talos
+    /// falls back to v1alpha1, where it is enabled by default (pkg/machinery/config/container/container.go, K8sProxyConfig).
     /// </summary>
     public static void CheckKubeProxy(ValidationContext context)
     {
         var documented = context.Documents.Any(document => document.Kind == "KubeProxyConfig");
-        // Where other control-plane components have their documents, this one was taken away and not forgotten.
+        // If other control plane components have their own documents, KubeProxyConfig was deleted on purpose.
         var moved = context.Documents.Any(document => document.Kind is "KubeAPIServerConfig" or "KubeControllerManagerConfig");
         if (context.IsControlPlane && moved && !documented && context.Find("cluster.proxy") is null)
         {

@@ -32,8 +32,8 @@ public sealed partial record ReleaseVersion(int Major, int Minor, int Patch, str
     }
 
     /// <summary>
-    /// The version in the tag of an image, as Talos reads that of Kubernetes (pkg/machinery/compatibility/kubernetes_image.go); null when
-    /// there is none.
+    /// Parses the version in an image tag as Talos does for Kubernetes images (pkg/machinery/compatibility/kubernetes_image.go); null if
+    /// the tag has no version.
     /// </summary>
     public static ReleaseVersion? FromImage(string image)
     {
@@ -42,10 +42,10 @@ public sealed partial record ReleaseVersion(int Major, int Minor, int Patch, str
         return TryParse(tag, out var version) || TryParse($"{tag}.0", out version) ? version : null;
     }
 
-    /// <summary>True for the same or a later release line; patch and pre-release do not count.</summary>
+    /// <summary>True for the given minor version or a later one. The patch number and pre-release are ignored.</summary>
     public bool IsAtLeast(int major, int minor) => Major > major || (Major == major && Minor >= minor);
 
-    /// <summary><c>1.13</c></summary>
+    /// <summary>The minor version, such as <c>1.13</c>.</summary>
     public string Line => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");
 
     public override string ToString() =>
@@ -74,7 +74,7 @@ public sealed partial record ReleaseVersion(int Major, int Minor, int Patch, str
     {
         if (left.Length == 0 || right.Length == 0)
         {
-            // A release has no pre-release text and sorts after every one that has.
+            // A release has no pre-release label and sorts after all of its pre-releases.
             return right.Length.CompareTo(left.Length);
         }
 

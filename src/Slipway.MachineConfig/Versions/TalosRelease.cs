@@ -1,12 +1,12 @@
 namespace Slipway.MachineConfig.Versions;
 
 /// <summary>Properties of one Talos minor release.</summary>
-/// <param name="Line"><c>1.13</c></param>
+/// <param name="Line">The minor version, such as <c>1.13</c>.</param>
 /// <param name="KubernetesFirst">The oldest Kubernetes minor that it supports.</param>
 /// <param name="KubernetesLast">The newest Kubernetes minor that it supports.</param>
 public sealed record TalosRelease(string Line, int KubernetesFirst, int KubernetesLast)
 {
-    /// <summary>The lines that this release of Slipway knows, from old to new.</summary>
+    /// <summary>The Talos minor versions that this Slipway release knows, oldest first.</summary>
     public static IReadOnlyList<TalosRelease> Supported { get; } =
     [
         .. VersionTable.Known.Talos.Lines.Select(known => new TalosRelease(
@@ -16,16 +16,18 @@ public sealed record TalosRelease(string Line, int KubernetesFirst, int Kubernet
         )),
     ];
 
-    /// <summary>The lines in one phrase, for messages.</summary>
+    /// <summary>The range of supported Talos minor versions, for messages.</summary>
     public static string SupportedRange { get; } = VersionTable.Known.Talos.Range;
 
-    /// <summary>The Kubernetes minors in one phrase: <c>1.31 to 1.36</c>.</summary>
+    /// <summary>The range of supported Kubernetes minor versions, such as <c>1.31 to 1.36</c>.</summary>
     public string KubernetesRange => $"1.{KubernetesFirst} to 1.{KubernetesLast}";
 
-    /// <summary>Null when Slipway does not know the line.</summary>
+    /// <summary>Returns the release for a Talos version; null if Slipway does not know its minor version.</summary>
     public static TalosRelease? ForVersion(ReleaseVersion talos) => Supported.FirstOrDefault(release => release.Line == talos.Line);
 
-    /// <summary>The known line, or a guess: so far each minor of Talos has moved its range of Kubernetes up by one.</summary>
+    /// <summary>
+    /// Returns the known release, or extrapolates: so far, each Talos minor version has shifted its Kubernetes range up by one.
+    /// </summary>
     internal static TalosRelease Assume(ReleaseVersion talos)
     {
         var nearest = VersionTable.Known.Talos.FindNearest(talos);
@@ -36,8 +38,8 @@ public sealed record TalosRelease(string Line, int KubernetesFirst, int Kubernet
     internal string DescribeMisfit(ReleaseVersion kubernetes) => $"Talos {Line} does not support Kubernetes {kubernetes}";
 
     /// <summary>
-    /// The installer that Talos' own generator writes (<c>pkg/images</c>, DefaultInstallerImage). From 1.14 on this
-    /// repository gets no new tags, and the image factory's installer for the schematic without extensions stands in.
+    /// Returns the installer image that Talos' config generator uses (<c>pkg/images</c>, DefaultInstallerImage). From 1.14, the ghcr.io
+    /// repository gets no new tags, and the Image Factory installer without extensions replaces it.
     /// </summary>
     public static string DefaultInstaller(ReleaseVersion talos) =>
         talos.IsAtLeast(1, 14) ? $"factory.talos.dev/metal-installer/{EmptySchematic}:{talos}" : $"ghcr.io/siderolabs/installer:{talos}";

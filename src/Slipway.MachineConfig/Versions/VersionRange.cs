@@ -1,10 +1,10 @@
 namespace Slipway.MachineConfig.Versions;
 
-/// <summary>Versions between two ends, both included. An end without a patch number stands for its whole line.</summary>
-/// <param name="Last">Null for no end.</param>
+/// <summary>An inclusive range of versions. A bound without a patch number covers its whole minor version.</summary>
+/// <param name="Last">The upper bound; null for an open-ended range.</param>
 internal sealed record VersionRange(ReleaseVersion First, ReleaseVersion? Last, string Text)
 {
-    /// <summary>From <c>1.2-1.4</c>, <c>1.2.3-1.2.5</c>, <c>1.2-</c> or <c>1.2</c>.</summary>
+    /// <summary>Parses <c>1.2-1.4</c>, <c>1.2.3-1.2.5</c>, <c>1.2-</c> or <c>1.2</c>.</summary>
     public static VersionRange Parse(string text) =>
         text.Split('-') switch
         {
@@ -14,7 +14,7 @@ internal sealed record VersionRange(ReleaseVersion First, ReleaseVersion? Last, 
             _ => throw new FormatException($"'{text}' is not a range of versions"),
         };
 
-    /// <summary>A pre-release counts as its release.</summary>
+    /// <summary>True if the range contains the version. A pre-release counts as its final release.</summary>
     public bool Holds(ReleaseVersion version)
     {
         var release = version with { PreRelease = "" };

@@ -3,12 +3,12 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Versions;
 
-/// <summary>What Slipway knows about releases: the content of versions.txt. No other code spells a range of supported versions.</summary>
+/// <summary>The release data in versions.txt. No other code may hard-code a range of supported versions.</summary>
 internal sealed class VersionTable
 {
     private const string Linux = "Linux";
 
-    /// <param name="lines">Without comments and empty ones.</param>
+    /// <param name="lines">The lines of the table, without comments and empty lines.</param>
     /// <exception cref="FormatException">A row does not fit its section's columns.</exception>
     public VersionTable(IEnumerable<string> lines)
     {
@@ -48,12 +48,12 @@ internal sealed class VersionTable
 
     public KnownProduct Agave { get; }
 
-    /// <summary>One for each public cluster: mainnet, testnet and devnet.</summary>
+    /// <summary>The Agave requirements of each public cluster: mainnet, testnet and devnet.</summary>
     public IReadOnlyList<SolanaFloor> Solana { get; }
 
     public IReadOnlyList<KnownFailure> Failures { get; }
 
-    /// <summary>A day as the table and messages write it: <c>2026-12-26</c>.</summary>
+    /// <summary>Formats a date as the table and messages do: <c>2026-12-26</c>.</summary>
     public static string Format(DateOnly day) => day.ToString("O", CultureInfo.InvariantCulture);
 
     /// <summary>Returns the later of today and the table's date, so that a slow clock does not hide an end of life.</summary>
@@ -63,16 +63,16 @@ internal sealed class VersionTable
         return day > Date ? day : Date;
     }
 
-    /// <summary>A clause to follow an article: <c>table of versions is from 2026-12-26 (3 days old)</c>.</summary>
+    /// <summary>Describes the table's age, without a leading article: <c>table of versions is from 2026-12-26 (3 days old)</c>.</summary>
     public string DescribeAge(DateTimeOffset now)
     {
         var days = Today(now).DayNumber - Date.DayNumber;
         return $"table of versions is from {Format(Date)} ({days} {(days == 1 ? "day" : "days")} old)";
     }
 
-    /// <summary>The failures that are reported for these versions together.</summary>
+    /// <summary>Returns the known failures of this combination of versions.</summary>
     /// <param name="cilium">Null when unknown.</param>
-    /// <param name="linux">The kernel that was seen; null for the one that this Talos brings.</param>
+    /// <param name="linux">The observed kernel version; null to assume the kernel that ships with this Talos version.</param>
     public IEnumerable<KnownFailure> FindFailures(ReleaseVersion talos, ReleaseVersion? cilium, ReleaseVersion? linux = null)
     {
         var used = new Dictionary<string, ReleaseVersion?>
@@ -90,11 +90,16 @@ internal sealed class VersionTable
             ? Failures.FirstOrDefault(failure => failure.Versions.Any(part => part.Product == Linux && part.Range.Holds(kernel)))
             : null;
 
-    /// <summary>A Talos that is newer than the table has at least the kernel of the last known one.</summary>
+    /// <summary>
+    /// Returns the kernel that ships with a Talos version. A version newer than the table has at least the last known kernel.
+    /// </summary>
     private ReleaseVersion? AssumeKernel(ReleaseVersion talos) =>
         Talos.FindNearest(talos).Linux is { } line ? new ReleaseVersion(line.Major, line.Minor, 0) : null;
 
-    /// <summary>A section is its name in brackets, a line with the names of its columns, and rows. Dashes are left out.</summary>
+    /// <summary>
+    /// Parses the table. Each section has its name in brackets, a line of column names, and rows. Cells that contain only a dash are
+    /// omitted.
+    /// </summary>
     private static IEnumerable<(string Section, Dictionary<string, string> Cells)> ReadRows(IEnumerable<string> lines)
     {
         var section = "";
@@ -144,19 +149,19 @@ internal sealed class VersionTable
     private static DateOnly ParseDay(string text) => DateOnly.ParseExact(text, "O", CultureInfo.InvariantCulture);
 }
 
-/// <summary>The known release lines of Talos, Kubernetes, Cilium or Agave.</summary>
-/// <param name="Lines">From old to new.</param>
+/// <summary>The known minor versions of Talos, Kubernetes, Cilium or Agave.</summary>
+/// <param name="Lines">The minor versions, oldest first.</param>
 internal sealed record KnownProduct(string Name, IReadOnlyList<KnownLine> Lines)
 {
     public KnownLine Last => Lines[^1];
 
-    /// <summary>For messages: the first line, "to", and the last.</summary>
+    /// <summary>The range of known minor versions, for messages.</summary>
     public string Range => $"{Lines[0].Line} to {Last.Line}";
 
-    /// <summary>Null when the table lacks the version's line.</summary>
+    /// <summary>Returns the entry for a version's minor version; null if the table has none.</summary>
     public KnownLine? Find(ReleaseVersion version) => Lines.FirstOrDefault(known => known.Line == ReleaseLine.ForVersion(version));
 
-    /// <summary>The version's line, or the known one that is closest to it.</summary>
+    /// <summary>Returns the entry for a version's minor version, or the closest known entry.</summary>
     public KnownLine FindNearest(ReleaseVersion version) =>
         Lines.LastOrDefault(known => known.Line <= ReleaseLine.ForVersion(version)) ?? Lines[0];
 
@@ -168,16 +173,16 @@ internal sealed record KnownProduct(string Name, IReadOnlyList<KnownLine> Lines)
     public bool IsNext(ReleaseVersion version) => (version.Major, version.Minor - 1) == (Last.Line.Major, Last.Line.Minor);
 }
 
-/// <summary>One release line of a product. Null means that nobody knows, or that the product has no such column.</summary>
+/// <summary>One minor version of a product. A null property is unknown or does not apply to the product.</summary>
 internal sealed record KnownLine(ReleaseLine Line, string Source)
 {
     /// <summary>The newest release that was seen.</summary>
     public ReleaseVersion? Newest { get; init; }
 
-    /// <summary>The last day with fixes.</summary>
+    /// <summary>The end-of-life date: the last day on which the version gets fixes.</summary>
     public DateOnly? Ends { get; init; }
 
-    /// <summary>The lines that this Talos takes, or that this Cilium was tested with.</summary>
+    /// <summary>The Kubernetes versions that this Talos version supports, or that this Cilium version was tested with.</summary>
     public VersionRange? Kubernetes { get; init; }
 
     public ReleaseLine? Etcd { get; init; }
@@ -187,15 +192,15 @@ internal sealed record KnownLine(ReleaseLine Line, string Source)
     public bool HasEnded(DateOnly today) => Ends < today;
 }
 
-/// <summary>The Agave that a public Solana cluster needs.</summary>
-/// <param name="Cluster"><c>mainnet</c></param>
-/// <param name="Oldest">An older release cannot follow the cluster.</param>
-/// <param name="Reason">Follows the cluster's name in a sentence: <c>has run Alpenglow since 2026-10-21</c>.</param>
+/// <summary>The Agave version that a public Solana cluster requires.</summary>
+/// <param name="Cluster">The cluster name, such as <c>mainnet</c>.</param>
+/// <param name="Oldest">The oldest release that can follow the cluster.</param>
+/// <param name="Reason">The reason, phrased to follow the cluster's name: <c>has run Alpenglow since 2026-10-21</c>.</param>
 internal sealed record SolanaFloor(string Cluster, ReleaseVersion Oldest, ReleaseLine Recommended, string Reason, string Source);
 
 /// <summary>Versions that are reported to fail together.</summary>
-/// <param name="Versions">The first product is the one to change.</param>
-/// <param name="When">A condition that versions do not show; null when they are enough.</param>
+/// <param name="Versions">The affected version ranges. The first product is the one to change.</param>
+/// <param name="When">An additional condition for the failure; null if the versions alone cause it.</param>
 internal sealed record KnownFailure(
     IReadOnlyList<(string Product, VersionRange Range)> Versions,
     string? When,

@@ -6,20 +6,18 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>Text from a file made fit for a message on a terminal: short, on one line, no control characters.</summary>
+/// <summary>Formats text from a file for a terminal message: shortened, on one line and without control characters.</summary>
 internal static partial class Excerpt
 {
-    /// <summary>
-    /// Names a value that somebody wrote: in quotes, without passwords in URLs, and without the content of whole YAML texts.
-    /// </summary>
+    /// <summary>Quotes a user's value for a message. Masks passwords in URLs, and replaces embedded YAML with a description.</summary>
     public static string Quote(string? text, int length = 60) =>
         IsYaml(Variable().Replace(text ?? "", "")) ? "YAML as text" : $"'{Clean(SecretText.Mask(text ?? ""), length)}'";
 
-    /// <summary>True for text that is a map or list by itself, such as a patch after <c>|</c>.</summary>
+    /// <summary>True for text that is itself a YAML map or list, such as a patch in a <c>|</c> block.</summary>
     public static bool IsYaml(string? text) =>
         text is not null && (text.Contains(": ", StringComparison.Ordinal) || text.TrimEnd().AsSpan().ContainsAny('\n', '{', '}'));
 
-    /// <summary>True for <c>$NAME</c>, and for text with a <c>${NAME}</c>: what envsubst or a shell should have replaced.</summary>
+    /// <summary>True for <c>$NAME</c> or text that contains <c>${NAME}</c>, which envsubst or a shell should have substituted.</summary>
     public static bool HasVariable(string? text) => Variable().IsMatch(text ?? "");
 
     /// <summary>Shortens a program's message in the middle: its start says what failed, and its end says why.</summary>

@@ -5,8 +5,8 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
-/// Finds odd characters in YAML or JSON, line by line, because the text may not parse. Ignores text in which they are intended:
-/// comments, blocks after <c>|</c> and <c>&gt;</c>, the punctuation of prose, and words of other languages.
+/// Finds invisible and look-alike characters in YAML or JSON. Scans line by line, because the text may not parse. Skips places where such
+/// characters are intended: comments, <c>|</c> and <c>&gt;</c> blocks, prose punctuation and words in other languages.
 /// </summary>
 internal static partial class OddCharacterScan
 {
@@ -18,7 +18,7 @@ internal static partial class OddCharacterScan
             yield break;
         }
 
-        // A byte order mark belongs at the start, where it has no column.
+        // A leading byte order mark is valid and does not count as a column.
         var start = text.StartsWith('\uFEFF') ? 1 : 0;
         var number = 0;
         var blockIndent = int.MaxValue;
@@ -101,7 +101,9 @@ internal static partial class OddCharacterScan
     [GeneratedRegex("""[^ \t\r,\[\]{}"']+|[,\[\]{}"']""")]
     private static partial Regex Token();
 
-    /// <summary>The lines of the block are indented deeper than its key, or than its dash if it has no key.</summary>
+    /// <summary>
+    /// Matches the header of a block scalar. The block's lines are indented deeper than its key, or than its dash if it has no key.
+    /// </summary>
     [GeneratedRegex(@"^((?<indent>(?> *(- +)*))[^#]*:|(?<indent> *)-) +[|>][-+0-9]{0,2}\s*(#.*)?$", RegexOptions.ExplicitCapture)]
     private static partial Regex BlockHeader();
 

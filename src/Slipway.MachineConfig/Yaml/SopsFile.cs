@@ -21,10 +21,10 @@ internal static partial class SopsFile
 
     public static bool IsJson(string text) => text.AsSpan().TrimStart() is ['{', ..];
 
-    /// <summary>Reads the documents of a plain or encrypted file, without the section of sops; none when it is no YAML.</summary>
+    /// <summary>Reads the documents of a plain or encrypted file, without the sops section; empty if the file is not YAML.</summary>
     public static IReadOnlyList<YamlNode> ReadDocuments(string text)
     {
-        // With the whole mark, the parser would refuse the file as encrypted.
+        // Shorten the ciphertext marker, or the parser would reject the file as encrypted.
         var roots = YamlText.Load("", AsYaml(text).Replace(Mark, ValueStart, StringComparison.Ordinal), []);
         foreach (var root in roots.OfType<YamlMappingNode>())
         {
@@ -34,14 +34,14 @@ internal static partial class SopsFile
         return roots;
     }
 
-    /// <summary>Replaces the tabs with which sops indents JSON. No string of JSON has a bare tab.</summary>
+    /// <summary>Replaces the tabs that sops uses to indent JSON. This is safe because JSON strings cannot contain literal tabs.</summary>
     public static string AsYaml(string text) => IsJson(text) ? text.Replace('\t', ' ') : text;
 
     /// <summary>
-    /// Writes the command that encrypts a file as one value. Parsed as YAML, it would be subject to rules that leave parts plain, and 1.10
-    /// would become 1.1.
+    /// Returns the command that encrypts a file as one binary value. If sops parsed the file as YAML, its rules could leave parts
+    /// unencrypted, and 1.10 would become 1.1.
     /// </summary>
-    /// <param name="isPartlyEncrypted">The command then decrypts into a pipe, so that a failure leaves the file as it is.</param>
+    /// <param name="isPartlyEncrypted">True to decrypt into a pipe first, so that a failure leaves the file unchanged.</param>
     public static string WriteEncryptCommand(string file, bool isPartlyEncrypted = false)
     {
         const string Encrypt = "sops encrypt --input-type binary";
@@ -51,7 +51,7 @@ internal static partial class SopsFile
             : $"{Encrypt} --in-place {quoted}";
     }
 
-    /// <summary>The error of a reader that does not decrypt; null when the file is not encrypted.</summary>
+    /// <summary>Returns the error for an encrypted file that the caller cannot decrypt; null if the file is not encrypted.</summary>
     public static Diagnostic? Finding(string file, string text) =>
         !IsEncrypted(text)
             ? null

@@ -3,25 +3,25 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>Names the invisible and look-alike characters of a file that somebody typed or pasted, each at its line and column.</summary>
+/// <summary>Reports invisible and look-alike characters in a typed or pasted file, with their line and column.</summary>
 public static class TypedText
 {
-    /// <summary>A file that went through a word processor has them on every line.</summary>
+    /// <summary>Limits the findings, because a file from a word processor has such characters on every line.</summary>
     private const int Max = 20;
 
-    /// <summary>Returns a warning for each word with such a character.</summary>
+    /// <summary>Returns a warning for each word that contains an invisible or look-alike character.</summary>
     public static IReadOnlyList<Diagnostic> FindOddCharacters(string file, string text) =>
         [.. FirstOfWords(OddCharacterScan.Find(text, withTabs: false)).Select(place => Describe(file, place, Severity.Warning))];
 
-    /// <summary>Puts those warnings before the findings of a reader, except where the reader names the character itself.</summary>
+    /// <summary>Prepends odd-character warnings to a parser's findings, except for characters that the parser already reports.</summary>
     public static IReadOnlyList<Diagnostic> AddOddCharacters(string file, string text, IReadOnlyList<Diagnostic> findings) =>
         [.. FindOddCharacters(file, text).Where(odd => !findings.Contains(odd with { Severity = Severity.Error })), .. findings];
 
     /// <summary>
-    /// Adds such characters to the findings of a reader. If they cause errors, they become errors and stand in for those: one no-break
-    /// space can make a dozen keys unknown or missing.
+    /// Adds odd characters to a parser's findings. Characters that cause errors are reported as errors in place of those errors, because
+    /// one no-break space can make a dozen keys unknown or missing.
     /// </summary>
-    /// <param name="read">The reader, to try the text without them.</param>
+    /// <param name="read">The parser, which is run again on the text with the characters corrected.</param>
     internal static IReadOnlyList<Diagnostic> Explain(
         string file,
         string text,
@@ -42,7 +42,9 @@ public static class TypedText
         return [.. all.OrderBy(finding => finding.Line).ThenBy(finding => finding.Column)];
     }
 
-    /// <summary>The characters, tabs among them, that keep a text from parsing. None when it fails in the same way without them.</summary>
+    /// <summary>
+    /// Reports the odd characters and tabs that prevent a text from parsing. Empty if the corrected text fails in the same way.
+    /// </summary>
     internal static IReadOnlyList<Diagnostic> FindCauses(
         string file,
         string text,
@@ -85,7 +87,10 @@ public static class TypedText
             Severity = severity,
         };
 
-    /// <summary>The word may be a secret: shows it only if the reader's error does, and its correction only if that is valid.</summary>
+    /// <summary>
+    /// Reports an odd character as an error. The word may be a secret, so it is shown only if the parser's error shows it, and its
+    /// correction only if that is valid.
+    /// </summary>
     private static Diagnostic Blame(string file, OddPlace place, IReadOnlyList<Diagnostic> before, IReadOnlyList<Diagnostic> after)
     {
         var finding = Describe(file, place, Severity.Error);

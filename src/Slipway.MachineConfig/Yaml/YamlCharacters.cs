@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>Refuses texts that are too long or hold characters that YAML 1.2 (section 5.1) does not allow, as binaries do.</summary>
+/// <summary>Rejects text that is too long or contains characters that YAML 1.2 (section 5.1) forbids, such as binary data.</summary>
 internal static class YamlCharacters
 {
     // U+FFFD is what a decoder writes for bytes that are not UTF-8.
@@ -15,7 +15,7 @@ internal static class YamlCharacters
         '\uFFFD',
     ]);
 
-    /// <summary>Whether a writer has to escape it, for its text to be read back.</summary>
+    /// <summary>True if the character must be escaped for the written text to parse again.</summary>
     public static bool IsForbidden(char c) => s_forbidden.Contains(c);
 
     public static Diagnostic? FirstProblem(string file, string text, YamlLimits limits)

@@ -7,10 +7,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>Writes YAML for files and output whose layout nobody prescribes.</summary>
+/// <summary>Writes YAML for files and output that have no required layout.</summary>
 public static partial class YamlOutput
 {
-    /// <summary>One document. An anchor is written where it first comes up, so the text of a part stands alone.</summary>
+    /// <summary>Writes one document. Each anchor is written at its first occurrence, so the text of a subtree is self-contained.</summary>
     public static string Write(YamlNode root)
     {
         using var text = new StringWriter { NewLine = "\n" };
@@ -20,14 +20,14 @@ public static partial class YamlOutput
         return yaml.EndsWith("...\n", StringComparison.Ordinal) ? yaml[..^4] : yaml;
     }
 
-    /// <summary>A text as one value on one line, in quotes only if it would read as something else without.</summary>
+    /// <summary>Formats a string as a single-line scalar, quoted only if it would otherwise parse differently.</summary>
     public static string Scalar(string text) => YamlScalars.Write(text);
 
-    /// <summary>A text as one value on one line, in double quotes.</summary>
+    /// <summary>Formats a string as a single-line, double-quoted scalar.</summary>
     public static string Quote(string text) => ScalarWriter.DoubleQuoted(text);
 
     /// <param name="key">Chooses the quotes of a key.</param>
-    /// <param name="text">Chooses the quotes of a text; numbers and booleans have none.</param>
+    /// <param name="text">Chooses the quoting style of a string; numbers and booleans are never quoted.</param>
     public static YamlNode FromJson(JsonNode? node, Func<string, ScalarStyle> key, Func<string, ScalarStyle> text) =>
         node switch
         {
@@ -48,7 +48,7 @@ public static partial class YamlOutput
             _ => new YamlScalarNode(node.ToJsonString()),
         };
 
-    /// <summary>Quoted when it could be read as anything but this text, as null, ~ or 1e3 could.</summary>
+    /// <summary>Creates a string node, quoted if it could parse as another type, such as null, ~ or 1e3.</summary>
     public static YamlScalarNode Text(string value) =>
         new(value)
         {

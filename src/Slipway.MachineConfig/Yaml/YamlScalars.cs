@@ -5,18 +5,20 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>The meaning and the writing of scalars.</summary>
+/// <summary>Determines the types of scalars and formats them.</summary>
 internal static partial class YamlScalars
 {
     public static YamlScalarKind KindOf(YamlScalarNode scalar) =>
         scalar.Style is ScalarStyle.Plain or ScalarStyle.Any ? KindOf(scalar.Value ?? "") : YamlScalarKind.Text;
 
-    /// <summary>The type in YAML 1.2, in which specs are read: go-yaml's, without its further spellings of numbers.</summary>
+    /// <summary>
+    /// Returns the YAML 1.2 type, which specs use. It matches go-yaml's type, except for go-yaml's additional number formats.
+    /// </summary>
     /// <param name="plain">Unquoted text.</param>
     public static YamlScalarKind KindOf(string plain) =>
         plain.Length > 1000 || NumberOfGoOnly().IsMatch(plain) ? YamlScalarKind.Text : Scalars.Resolve(plain);
 
-    /// <summary>True for a word that some reader of YAML takes for a boolean or for null, in any case.</summary>
+    /// <summary>True for a word, in any letter case, that some YAML parser treats as a boolean or null.</summary>
     public static bool IsKeyword(string text)
     {
         var word = text.ToLowerInvariant();
@@ -24,8 +26,7 @@ internal static partial class YamlScalars
     }
 
     /// <summary>
-    /// Text as a YAML scalar: as it is when every reader, of YAML 1.1 too, takes it for the same text; in double quotes
-    /// otherwise.
+    /// Formats a string as a YAML scalar: unquoted if every parser, including YAML 1.1, reads the same string, and double-quoted otherwise.
     /// </summary>
     public static string Write(string text) => IsSafePlain(text) ? text : ScalarWriter.DoubleQuoted(text);
 

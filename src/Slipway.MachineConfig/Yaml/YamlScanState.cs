@@ -5,9 +5,9 @@ using YamlDotNet.Core.Events;
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
-/// The first pass over a text: on the event stream, which is iterative and so survives any nesting. It finds what would
-/// hurt the node loader or whoever walks its nodes (depth, alias bombs, collections that contain themselves, keys that are
-/// collections) and every key that is given twice, and it records the events without those second values.
+/// The first pass over a YAML text. It uses the event stream, which is iterative and handles any nesting depth. It rejects input that would
+/// break the node loader or later code: excessive depth, alias bombs, self-referencing collections and collections as keys. It also reports
+/// duplicate keys, and records the events without their duplicate values.
 /// </summary>
 internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<Diagnostic> findings)
 {
@@ -22,10 +22,10 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
     public IReadOnlyList<ParsingEvent> Events => [.. _events.OfType<ParsingEvent>()];
 
-    /// <summary>How far the scan came, for errors that do not say it themselves.</summary>
+    /// <summary>The last position scanned, for errors that carry no position.</summary>
     public Mark Reached { get; private set; } = Mark.Empty;
 
-    /// <summary>False when the text must not be loaded; the reason is among the findings.</summary>
+    /// <summary>Scans the text. Returns false, and adds a finding, if the text must not be loaded.</summary>
     public bool Run(string text)
     {
         _characters = text.Length;
@@ -89,7 +89,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         }
 
         var anchor = current.Anchor.IsEmpty ? null : current.Anchor.Value;
-        // A name that is opened again inside itself stays open until its outermost end.
+        // An anchor that is redefined inside itself stays open until its outermost collection ends.
         var isOutermost = anchor is not null && _open.Add(anchor);
         _levels.Push(new Level(current is MappingStart, anchor, isOutermost));
         return null;
@@ -160,7 +160,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         {
             return Finding(
                 alias,
-                // Without its name, which may be a password that lacks quotes.
+                // Omit the alias name, which may be an unquoted password.
                 "an alias without an anchor",
                 "an anchor of the same name before it",
                 "a '*' at the start of text needs quotes"
@@ -195,7 +195,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         return _total > limits.Nodes ? Finding(current, $"more than {limits.Nodes:N0} values when aliases are followed") : null;
     }
 
-    /// <summary>A child of the open collection is complete.</summary>
+    /// <summary>Adds a completed child to the totals of the open collection.</summary>
     private void Grow(Extent extent)
     {
         if (_levels.TryPeek(out var level))
@@ -236,7 +236,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         }
     }
 
-    /// <summary>Drops a recorded key and its value. Leaves holes, so that the indexes of other keys hold.</summary>
+    /// <summary>Drops a recorded key and its value. Their events are set to null, so that the indexes of other keys stay valid.</summary>
     private void DropPair(int key)
     {
         var depth = 0;
@@ -255,7 +255,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
             return;
         }
 
-        // The key itself comes first (skipping 1), then its value: done when we are back on the level of the key.
+        // Skip the key first, then its value, which ends when the depth returns to the key's level.
         if (_skipping == 1)
         {
             _skipping = 2;
@@ -270,9 +270,9 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private Diagnostic Finding(ParsingEvent current, string message, string? expected = null, string? hint = null) =>
         Diagnostic.AtLine(file, (int)current.Start.Line, (int)current.Start.Column, message, expected, hint);
 
-    /// <param name="Nodes">Values in it, itself included, aliases followed.</param>
-    /// <param name="Height">Levels of collections in it, itself included.</param>
-    /// <param name="Characters">Of its keys and texts, aliases followed.</param>
+    /// <param name="Nodes">The number of values, including this value, with aliases expanded.</param>
+    /// <param name="Height">The number of nested collection levels, including this value.</param>
+    /// <param name="Characters">The total length of its keys and scalars, with aliases expanded.</param>
     private readonly record struct Extent(long Nodes, int Height, long Characters);
 
     private sealed class Level(bool isMapping, string? anchor, bool isOutermost)

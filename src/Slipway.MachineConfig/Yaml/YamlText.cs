@@ -7,9 +7,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
-/// Reads YAML into nodes that keep key order, scalar text and style. Whatever is wrong with the text comes back as
-/// findings with line and column; nothing throws and nothing overflows the stack. Every key of every mapping is a scalar,
-/// no node contains itself, and what aliases stand for is within the limits too: it is safe to walk the nodes.
+/// Parses YAML into nodes that preserve key order, scalar text and style. Invalid input produces findings with line and column, never an
+/// exception or a stack overflow. The nodes are safe to walk: every mapping key is a scalar, no node contains itself, and expanded aliases
+/// stay within the limits.
 /// </summary>
 public static class YamlText
 {
@@ -18,15 +18,16 @@ public static class YamlText
     private const int LongestKept = 32 * 1024;
 
     /// <summary>
-    /// Faultless texts of late. A run reads each machine config dozens of times, and scanning is most of the work. Events cannot be
-    /// changed, so each caller still gets nodes of its own. They hold the secrets of their text, so they live no longer than it.
+    /// Caches the events of recently scanned valid texts, because a run reads each machine config dozens of times and scanning dominates
+    /// the cost. Events are immutable, so each caller still gets its own nodes. They contain secrets, so an entry lives no longer than its
+    /// text.
     /// </summary>
     private static readonly ConditionalWeakTable<string, Tuple<YamlLimits, IReadOnlyList<ParsingEvent>>> s_scanned = [];
 
     private static int s_kept;
 
     /// <summary>The roots of all non-empty documents in <paramref name="text"/>; none when there are error findings.</summary>
-    /// <param name="file">The name that findings carry.</param>
+    /// <param name="file">The file name to use in findings.</param>
     public static IReadOnlyList<YamlNode> Load(string file, string text, ICollection<Diagnostic> findings, YamlLimits? limits = null)
     {
         var own = new List<Diagnostic>();
@@ -36,8 +37,8 @@ public static class YamlText
     }
 
     /// <summary>
-    /// As <see cref="Load"/>, but keeps the first value of a key that is given twice instead of giving up, so that a reader
-    /// can tell what else is wrong. The finding about the second one is an error all the same.
+    /// Like <see cref="Load"/>, but continues with the first value of a duplicate key, so that the caller can report further problems. The
+    /// duplicate is still reported as an error.
     /// </summary>
     internal static IReadOnlyList<YamlNode> LoadLeniently(
         string file,
@@ -106,7 +107,7 @@ public static class YamlText
         }
         catch (YamlException error)
         {
-            // The inner text is the real one where the parser wraps.
+            // When the parser wraps an exception, the inner message is the useful one.
             var message = (error.InnerException ?? error).Message;
             var line = text.Split('\n').ElementAtOrDefault((int)error.Start.Line - 1) ?? "";
             findings.Add(
@@ -118,7 +119,7 @@ public static class YamlText
         catch (Exception error)
             when (error is InvalidOperationException or ArgumentException or FormatException or OverflowException or EndOfStreamException)
         {
-            // The scanner has a few holes (an unclosed '[' before 'b:' is one) that surface without a position.
+            // For some input, such as an unclosed '[' before 'b:', the scanner throws a generic exception without a position.
             findings.Add(
                 Unreadable(
                     file,

@@ -5,11 +5,11 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>One question to the network, timed.</summary>
+/// <summary>Runs and times one network request.</summary>
 internal static class Attempt
 {
-    /// <param name="ask">Returns when the other side answered.</param>
-    /// <exception cref="SocketException">This machine refused to ask.</exception>
+    /// <param name="ask">Sends the request and returns when the peer responds.</param>
+    /// <exception cref="SocketException">The local machine refused to send the request.</exception>
     public static AnswerReport Time(Func<AnswerReport> ask)
     {
         var began = Stopwatch.GetTimestamp();

@@ -5,8 +5,8 @@ using Slipway.Core.Probes.Reports;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Sums the run time of all BPF programs of the machine. The kernel measures it only while somebody holds a descriptor for it, so that
-/// nothing stays behind, however this ends.
+/// Sums the run time of all BPF programs on the machine. The kernel collects these statistics only while a file descriptor is open, so they
+/// stop however this command exits.
 /// </summary>
 internal static class BpfCommand
 {
@@ -60,7 +60,7 @@ internal static class BpfCommand
         var attributes = new uint[AttributeBytes / sizeof(uint)];
         for (var id = 0u; ; )
         {
-            // In: the last id. Out, behind it: the next one.
+            // The first field passes in the previous ID, and the second returns the next ID.
             attributes[0] = id;
             attributes[1] = 0;
             if (Libc.Bpf(NextProgram, MemoryMarshal.AsBytes(attributes.AsSpan())) != 0)
@@ -82,7 +82,7 @@ internal static class BpfCommand
         }
     }
 
-    /// <summary>Null when the program is gone meanwhile.</summary>
+    /// <summary>Reads a program's bpf_prog_info; null if the program has been unloaded.</summary>
     private static unsafe byte[]? ReadInfo(uint id)
     {
         var attributes = new uint[AttributeBytes / sizeof(uint)];

@@ -7,8 +7,8 @@ using Slipway.Probe.Wire;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Sends one packet of exactly the given size, which no router may split, and waits for it to come back: by ICMP from any host, or by UDP
-/// from 'serve'.
+/// Sends one packet of an exact size with fragmentation disabled, and waits for the echo: over ICMP from any host, or over UDP from
+/// 'serve'.
 /// </summary>
 internal static class DatagramCommand
 {
@@ -64,19 +64,19 @@ internal static class DatagramCommand
             {
                 while (!IsReply(socket, buffer.AsSpan(0, socket.Receive(buffer)), message))
                 {
-                    // A raw socket also gets what is meant for others.
+                    // A raw socket also receives unrelated packets.
                 }
 
                 return new AnswerReport(ProbeOutcome.Answered, 0);
             }
             catch (SocketException error) when (Sockets.Outcome(error) == ProbeOutcome.TimedOut && attempt < Tries)
             {
-                // The packet may be lost, or a router's answer has just taught the kernel the path's MTU.
+                // Retry: the packet may be lost, or a router's ICMP error may have just updated the kernel's path MTU.
             }
         }
     }
 
-    /// <summary>Raw sockets deliver the IP header, too, and on loopback the question itself.</summary>
+    /// <summary>True for the echo reply. Raw sockets also deliver the IP header and, on loopback, the request itself.</summary>
     private static bool IsReply(Socket socket, ReadOnlySpan<byte> received, ReadOnlySpan<byte> message) =>
         received.EndsWith(message) && (socket.SocketType != SocketType.Raw || received[(received[0] & 15) * 4] == EchoReply);
 

@@ -6,10 +6,13 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>The parts of a trial of the filter's mode guard: a loss that arms it, and a stranger who exceeds a limit.</summary>
+/// <summary>
+/// Commands that test the filter's guard mode: they cause the packet loss that arms it, and act as an unknown sender that exceeds a rate
+/// limit.
+/// </summary>
 internal static class GuardCommands
 {
-    /// <summary>These take three seconds, so that the loss overlaps with the load, which another pod starts.</summary>
+    /// <summary>The bursts last three seconds, so that the packet loss overlaps with the load from another pod.</summary>
     private const int Bursts = 30,
         DatagramsPerBurst = 50;
 
@@ -17,16 +20,20 @@ internal static class GuardCommands
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A socket's drops go with it, so it stays until the agent has looked several times.</summary>
+    /// <summary>
+    /// How long the socket stays open, so that the agent samples its drop counter several times before the counter disappears.
+    /// </summary>
     private static readonly TimeSpan s_stay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Sends to a socket of its own, and does not read it. No packet leaves the node, and no other socket loses one.</summary>
+    /// <summary>
+    /// Causes packet loss by sending to its own socket without reading it. No packet leaves the node, and no other socket is affected.
+    /// </summary>
     public static ProbeReport Overflow(ProbeArguments args)
     {
         var first = args.Number("--first-port", 0, 0, ushort.MaxValue);
         var last = args.Number("--last-port", first, first, ushort.MaxValue);
         args.End(seconds: 5, hasTarget: false);
-        // Where the validator has all ports, it has them for IPv4 only.
+        // Fall back to IPv6, because the validator may hold every port, but only on IPv4.
         using var full = BindFreePort(IPAddress.Any, first, last)
             ?? (Socket.OSSupportsIPv6 ? BindFreePort(IPAddress.IPv6Any, first, last) : null)
             ?? throw new IOException($"no UDP port from {first} to {last} is free");
@@ -53,7 +60,10 @@ internal static class GuardCommands
         return new ProbeReport { Command = args.Command, Packets = lost };
     }
 
-    /// <summary>Each socket is closed after its SYN: nothing is sent again, and a server accepts no connection.</summary>
+    /// <summary>
+    /// Sends TCP SYNs at a steady rate. Each socket closes right after its SYN, so nothing is retransmitted and the server accepts no
+    /// connection.
+    /// </summary>
     public static ProbeReport Knock(ProbeArguments args)
     {
         var target = args.EndPoint;
@@ -73,30 +83,32 @@ internal static class GuardCommands
             }
             catch (SocketException error) when (Sockets.Outcome(error) is ProbeOutcome.TimedOut or ProbeOutcome.Refused)
             {
-                // The SYN is on its way.
+                // The SYN has been sent.
             }
         }
     }
 
-    /// <summary>A datagram of one byte passes the filter's rules of content on every port, and a validator discards it.</summary>
+    /// <summary>
+    /// Sends one-byte datagrams at a steady rate. They pass the filter's content rules on every port, and a validator discards them.
+    /// </summary>
     public static ProbeReport Send(ProbeArguments args)
     {
         var target = args.EndPoint;
         var rate = args.Number("--rate", 1000, 1, 100_000);
         var seconds = args.Number("--seconds", 5, 1, 10);
         args.End(seconds);
-        // It is not connected, so a closed port does not end it.
+        // The socket is not connected, so a closed port does not cause an error.
         using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { SendTimeout = Patience };
         var address = target.Serialize();
         var message = new byte[1];
         var sent = Repeat(rate, seconds, () => socket.SendTo(message, SocketFlags.None, address));
-        // A sender that falls behind may stay within its limit, and the filter would get the blame.
+        // A slow sender may stay below its rate limit, which would look like a failure of the filter.
         return sent >= 0.75 * rate * seconds
             ? new ProbeReport { Command = args.Command, Packets = sent }
             : throw new IOException($"the pod could send only {sent} of {rate * seconds} datagrams; repeat it when its node is less busy");
     }
 
-    /// <summary>Sends at a steady rate, and returns how often it did.</summary>
+    /// <summary>Sends at a steady rate, and returns the number of sends.</summary>
     private static int Repeat(int rate, int seconds, Action send)
     {
         var sent = 0;
@@ -116,7 +128,9 @@ internal static class GuardCommands
         return sent;
     }
 
-    /// <summary>From the last port down, because a validator that starts meanwhile takes the first ones. Null when all are taken.</summary>
+    /// <summary>
+    /// Binds the highest free port, because a validator that starts meanwhile takes the lowest ports. Returns null if all are in use.
+    /// </summary>
     private static Socket? BindFreePort(IPAddress any, int first, int last)
     {
         var socket = new Socket(any.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = 1 };
@@ -129,7 +143,7 @@ internal static class GuardCommands
             }
             catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
-                // Try the next.
+                // Try the next port.
             }
         }
 

@@ -6,7 +6,10 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>Asks a validator's RPC for its health. Only JSON-RPC is an answer, also the error of a client that is behind.</summary>
+/// <summary>
+/// Queries the health of a validator's RPC. Only a JSON-RPC response counts as an answer, including the error from a validator that is
+/// behind.
+/// </summary>
 internal static class HealthCommand
 {
     public const string Question = """{"jsonrpc":"2.0","id":1,"method":"getHealth"}""";
@@ -16,7 +19,7 @@ internal static class HealthCommand
         var target = args.EndPoint;
         var timeout = args.Number("--timeout", 3000, 1, 30_000);
         args.End(2 * timeout / 1000);
-        // With HTTP/1.0 the answer comes in one piece, and ends with the connection.
+        // With HTTP/1.0 the response is not chunked, and ends when the connection closes.
         var head = $"POST / HTTP/1.0\r\nHost: {target}\r\nContent-Type: application/json\r\nContent-Length: {Question.Length}\r\n\r\n";
         var answer = Attempt.Time(() =>
         {

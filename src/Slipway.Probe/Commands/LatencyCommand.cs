@@ -8,7 +8,8 @@ using Slipway.Probe.Wire;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Times new connections with one answer each, as a client of a service sees them: 'latency' by an echo of 'serve', 'rpc' by a validator.
+/// Measures the time to connect and get one response, as a client of a service experiences it. 'latency' uses the echo of 'serve', and
+/// 'rpc' uses a validator.
 /// </summary>
 internal static class LatencyCommand
 {
@@ -29,7 +30,7 @@ internal static class LatencyCommand
         return Run(args, Encoding.ASCII.GetBytes(head + Health), "HTTP/1.1 200 "u8.ToArray());
     }
 
-    /// <param name="expected">The answer begins so.</param>
+    /// <param name="expected">The expected start of the response.</param>
     private static ProbeReport Run(ProbeArguments args, byte[] message, byte[] expected)
     {
         var target = args.EndPoint;
@@ -39,7 +40,7 @@ internal static class LatencyCommand
         args.End(seconds + wait + (MaxFailures * Patience / 1000));
         Sockets.AwaitServer(target, wait);
         var realTime = Libc.TryRealTime();
-        // No collection in the middle of a measurement.
+        // Prevent garbage collection during the measurement.
         GC.TryStartNoGCRegion(HeapBytes);
         var times = new List<double>(count);
         var failed = 0;
@@ -73,12 +74,12 @@ internal static class LatencyCommand
         };
     }
 
-    /// <summary>Null without an answer.</summary>
+    /// <summary>Returns the microseconds for one connection and response; null if the expected response does not arrive.</summary>
     private static double? Measure(IPEndPoint target, byte[] message, byte[] expected)
     {
         Span<byte> answer = stackalloc byte[expected.Length];
         using var socket = Sockets.Tcp(target, Patience);
-        // Closed by a reset: thousands of connections would leave as many ports behind for a minute.
+        // Close with a reset, or thousands of ports would stay in TIME_WAIT for a minute.
         socket.LingerState = new LingerOption(enable: true, seconds: 0);
         var began = Stopwatch.GetTimestamp();
         try

@@ -26,7 +26,7 @@ internal static class NftablesCommand
     private const ushort TableAttribute = 1;
     private const ushort TypeAttribute = 7;
 
-    // A kernel without netfilter's netlink refuses the socket, and one without nftables refuses the request.
+    // A kernel without nfnetlink rejects the socket, and a kernel without nftables rejects the request.
     private const int ProtocolNotSupported = 93;
     private const int InvalidArgument = 22;
 

@@ -5,7 +5,9 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>Sends UDP packets of one size, and asks the server how many came. At ordinary priority: it must not starve the node.</summary>
+/// <summary>
+/// Sends UDP packets of a fixed size, and asks the server how many arrived. Runs at normal priority so that it cannot starve the node.
+/// </summary>
 internal static class RateCommand
 {
     private const int Headers = 28; // IPv4 and UDP
@@ -68,7 +70,7 @@ internal static class RateCommand
         }
     }
 
-    /// <summary>Queries the counts so far: datagrams that the server read, and those that found its socket full.</summary>
+    /// <summary>Queries the server's counts of datagrams read and of datagrams dropped because its socket buffer was full.</summary>
     /// <exception cref="SocketException">No answer.</exception>
     private static (long First, long Second) Ask(Socket socket, ulong key, TimeSpan patience)
     {
@@ -86,7 +88,7 @@ internal static class RateCommand
             {
                 if (Sockets.Outcome(error) == ProbeOutcome.Refused)
                 {
-                    // It does not serve yet.
+                    // The server is not listening yet.
                     Thread.Sleep(50);
                 }
             }

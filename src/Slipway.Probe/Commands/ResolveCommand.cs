@@ -5,7 +5,7 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>Asks a DNS server for the IPv4 addresses of a complete name. Search domains are not tried.</summary>
+/// <summary>Queries a DNS server for the IPv4 addresses of a fully qualified name. Search domains are not tried.</summary>
 internal static class ResolveCommand
 {
     private const string Configuration = "/etc/resolv.conf";
@@ -39,7 +39,7 @@ internal static class ResolveCommand
             }
             catch (SocketException error) when (Sockets.Outcome(error) == ProbeOutcome.TimedOut && attempt < Tries)
             {
-                // One lost packet is no answer yet.
+                // Retry, because a single packet may be lost.
             }
         }
     }

@@ -5,7 +5,9 @@ using Slipway.Probe.Serving;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>The other side of datagram, rate, latency and throughput, on one port of UDP and TCP, for those who know the key.</summary>
+/// <summary>
+/// The server for datagram, rate, latency and throughput. Listens on one UDP and TCP port, and responds only to clients with the key.
+/// </summary>
 internal static class ServeCommand
 {
     public static ProbeReport Run(ProbeArguments args)

@@ -6,7 +6,7 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Commands;
 
-/// <summary>Sends as much as TCP carries over some streams at once, and counts what the server received.</summary>
+/// <summary>Saturates several parallel TCP streams, and counts the bytes that the server received.</summary>
 internal static class ThroughputCommand
 {
     private const int Patience = 5000;

@@ -4,13 +4,13 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Serving;
 
-/// <summary>Echoes at once, on the thread that accepts; long streams get a thread each.</summary>
+/// <summary>The TCP server. Echoes on the accepting thread, and starts a thread for each throughput stream.</summary>
 internal sealed class ConnectionServer : IDisposable
 {
     private const int MaxStreams = 64;
     private const int Patience = 1000;
 
-    /// <summary>A stream holds up no other client, and its sender may pause on a busy node.</summary>
+    /// <summary>Streams get a longer timeout, because they block no other client and their sender may pause on a busy node.</summary>
     private const int StreamPatience = 10_000;
 
     private readonly ulong _key;
@@ -28,10 +28,10 @@ internal sealed class ConnectionServer : IDisposable
 
     public bool RealTime { get; private set; }
 
-    /// <summary>Connections of those who know the key.</summary>
+    /// <summary>The number of connections that sent the correct key.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The thread ends with the program.</summary>
+    /// <summary>Starts the accepting thread, which runs until the process exits.</summary>
     public void Start()
     {
         new Thread(Accept) { IsBackground = true }.Start();
@@ -57,12 +57,12 @@ internal sealed class ConnectionServer : IDisposable
             }
             catch (SocketException)
             {
-                // This client is gone; the next one may stay.
+                // The client disconnected; continue with the next client.
             }
         }
     }
 
-    /// <summary>True when a stream's own thread has the connection now.</summary>
+    /// <summary>Handles a connection. Returns true if a stream thread has taken ownership of it.</summary>
     private bool Answer(Socket client, byte[] message)
     {
         client.NoDelay = true;
@@ -107,7 +107,7 @@ internal sealed class ConnectionServer : IDisposable
         }
         catch (SocketException)
         {
-            // The client notices that no answer comes.
+            // The client detects the failure from the missing response.
         }
         finally
         {

@@ -5,7 +5,7 @@ using Slipway.Probe.Wire;
 
 namespace Slipway.Probe.Serving;
 
-/// <summary>Counts or echoes datagrams, one after the other, so that an answer to "how many" includes all that came before it.</summary>
+/// <summary>Counts or echoes datagrams sequentially, so that a reported count includes every datagram received before the query.</summary>
 internal sealed class DatagramServer : IDisposable
 {
     private const int SocketLevel = 1; // SOL_SOCKET
@@ -27,7 +27,7 @@ internal sealed class DatagramServer : IDisposable
         }
         catch (SocketException)
         {
-            // Only the node's administrator may go beyond its limit (net.core.rmem_max).
+            // Exceeding net.core.rmem_max requires administrator privileges on the node.
             _socket.ReceiveBufferSize = BufferBytes;
         }
 
@@ -56,14 +56,14 @@ internal sealed class DatagramServer : IDisposable
             }
             catch (SocketException)
             {
-                // Nothing came for a while, or a sender is gone.
+                // The receive timed out, or a sender is unreachable.
             }
         }
     }
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>True when the message goes back.</summary>
+    /// <summary>Handles a datagram. Returns true if it must be sent back.</summary>
     private bool Answer(Span<byte> message)
     {
         switch (Message.Kind(message, _key))
@@ -83,7 +83,7 @@ internal sealed class DatagramServer : IDisposable
         }
     }
 
-    /// <summary>Datagrams that found the socket's buffer full.</summary>
+    /// <summary>Returns the number of datagrams dropped because the socket buffer was full.</summary>
     private uint Unread()
     {
         Span<byte> facts = stackalloc byte[(Drops + 1) * sizeof(uint)];

@@ -5,7 +5,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Probe.Wire;
 
-/// <summary>A question for the IPv4 addresses of a name, and what a server answers (RFC 1035).</summary>
+/// <summary>Builds a DNS query for the IPv4 addresses of a name, and parses the response (RFC 1035).</summary>
 internal static class DnsMessage
 {
     private const int Header = 12;
@@ -15,7 +15,7 @@ internal static class DnsMessage
     private const ushort TypeA = 1;
     private const ushort Internet = 1;
 
-    /// <summary>Null when it is no name.</summary>
+    /// <summary>Builds the query; null if the name is not a valid DNS name.</summary>
     public static byte[]? Query(string name)
     {
         var labels = name.TrimEnd('.').Split('.');
@@ -24,7 +24,7 @@ internal static class DnsMessage
             return null;
         }
 
-        // Two equal questions at once come from one program, which tells them apart by its sockets.
+        // A fixed transaction ID is enough, because concurrent queries use separate sockets.
         var query = new List<byte> { 0x51, 0x1b, RecursionWanted >> 8, 0, 0, 1, 0, 0, 0, 0, 0, 0 };
         foreach (var label in labels)
         {
@@ -36,7 +36,7 @@ internal static class DnsMessage
         return [.. query];
     }
 
-    /// <exception cref="InvalidDataException">No answer to this question, or one that makes no sense.</exception>
+    /// <exception cref="InvalidDataException">The response does not match the query, or has an unexpected error code.</exception>
     public static AnswerReport Read(ReadOnlySpan<byte> answer, ReadOnlySpan<byte> query)
     {
         if (answer.Length < Header || !answer[..2].SequenceEqual(query[..2]) || (answer[2] & 0x80) == 0)
@@ -54,7 +54,7 @@ internal static class DnsMessage
         };
     }
 
-    /// <param name="start">The answers follow the question, which a server repeats.</param>
+    /// <param name="start">The offset of the answer records, which follow the server's copy of the question.</param>
     private static List<string> Addresses(ReadOnlySpan<byte> answer, int start)
     {
         var found = new List<string>();
@@ -65,7 +65,7 @@ internal static class DnsMessage
             var length = rest.Length < 10 ? int.MaxValue : BinaryPrimitives.ReadUInt16BigEndian(rest[8..]);
             if (rest.Length - 10 < length)
             {
-                // Cut off: what is there counts.
+                // The response is truncated; keep the addresses read so far.
                 break;
             }
 
@@ -80,7 +80,7 @@ internal static class DnsMessage
         return found;
     }
 
-    /// <summary>A name ends with an empty label or with a pointer to another place.</summary>
+    /// <summary>Returns the encoded length of a name, which ends with an empty label or a compression pointer.</summary>
     private static int NameLength(ReadOnlySpan<byte> text)
     {
         for (var i = 0; i < text.Length; i += text[i] + 1)

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Slipway.Probe.Wire;
 
 /// <summary>
-/// The first bytes of every datagram and of every connection: the key, the kind, and room for two numbers. An answer is never longer than
-/// its question, so that forged questions gain nobody anything.
+/// The header of every datagram and connection: the key, the kind and space for two numbers. A response is never longer than its request,
+/// so spoofed requests cannot be used for amplification.
 /// </summary>
 internal static class Message
 {
@@ -18,7 +18,7 @@ internal static class Message
         return message;
     }
 
-    /// <summary>Null when the message is not ours.</summary>
+    /// <summary>Returns the kind of a message; null if it is too short or has the wrong key.</summary>
     public static MessageKind? Kind(ReadOnlySpan<byte> message, ulong key) =>
         message.Length >= Length && BinaryPrimitives.ReadUInt64LittleEndian(message) == key ? (MessageKind)message[8] : null;
 

@@ -3,12 +3,12 @@ namespace Slipway.Probe.Wire;
 /// <summary>Selects how a server handles a datagram or a TCP connection.</summary>
 internal enum MessageKind : byte
 {
-    /// <summary>Counts it. A connection: reads all of it, then answers how many bytes came.</summary>
+    /// <summary>Counts the datagram. For a connection, reads to the end and responds with the byte count.</summary>
     Count,
 
-    /// <summary>Sends it back.</summary>
+    /// <summary>Sends the message back.</summary>
     Echo,
 
-    /// <summary>Answers how many datagrams came so far.</summary>
+    /// <summary>Responds with the number of datagrams received so far.</summary>
     Ask,
 }

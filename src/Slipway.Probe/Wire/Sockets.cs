@@ -5,7 +5,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Probe.Wire;
 
-/// <summary>Blocking sockets with timeouts: no other thread and no event loop takes part in what is measured.</summary>
+/// <summary>Creates blocking sockets with timeouts, so that no other thread or event loop affects a measurement.</summary>
 internal static class Sockets
 {
     public static Socket Tcp(IPEndPoint target, int timeout) =>
@@ -16,7 +16,7 @@ internal static class Sockets
             ReceiveTimeout = timeout,
         };
 
-    /// <summary>A datagram socket that hears of refusals, because it is connected.</summary>
+    /// <summary>Creates a connected UDP socket, which reports ICMP errors such as a closed port.</summary>
     public static Socket Udp(IPEndPoint target, int timeout)
     {
         var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = timeout };
@@ -24,7 +24,7 @@ internal static class Sockets
         return socket;
     }
 
-    /// <summary>Reads until the buffer is full; false when the other side ended before.</summary>
+    /// <summary>Reads until the buffer is full; false if the peer closed the connection first.</summary>
     public static bool TryFill(Socket socket, Span<byte> buffer)
     {
         while (buffer.Length > 0)
@@ -41,7 +41,7 @@ internal static class Sockets
         return true;
     }
 
-    /// <summary>A number that the kernel knows of a socket, by C's names of level and option.</summary>
+    /// <summary>Reads an integer socket option by its native level and option numbers.</summary>
     public static int Number(Socket socket, int level, int option)
     {
         Span<byte> value = stackalloc byte[sizeof(int)];
@@ -50,7 +50,7 @@ internal static class Sockets
     }
 
     /// <summary>Waits until a server accepts connections.</summary>
-    /// <exception cref="SocketException">It did not within the time.</exception>
+    /// <exception cref="SocketException">The server did not accept a connection in time.</exception>
     public static void AwaitServer(IPEndPoint target, int seconds)
     {
         for (var began = Stopwatch.GetTimestamp(); ; Thread.Sleep(50))
@@ -63,7 +63,7 @@ internal static class Sockets
             }
             catch (SocketException) when (Stopwatch.GetElapsedTime(began).TotalSeconds < seconds)
             {
-                // Not yet.
+                // The server is not ready yet.
             }
         }
     }

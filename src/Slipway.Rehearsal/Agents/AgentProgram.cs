@@ -1,8 +1,6 @@
 namespace Slipway.Rehearsal;
 
-/// <summary>
-/// A real agent of the filter, to be run on the machines of a rehearsal. Needs root, and iproute2 and util-linux on the PATH.
-/// </summary>
+/// <summary>The real XDP agent to run for the machines of a rehearsal. Requires root, and iproute2 and util-linux on the PATH.</summary>
 public sealed record AgentProgram
 {
     /// <summary>Absolute path of xdp-agent.</summary>

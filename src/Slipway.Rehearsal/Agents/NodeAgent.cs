@@ -6,15 +6,16 @@ using Slipway.Core.Files;
 namespace Slipway.Rehearsal.Agents;
 
 /// <summary>
-/// A real agent in a network and a mount namespace of its own, with NICs called as the machine's. A shell holds all of it and ends
-/// when its input does: so nothing is left over, however the rehearsal ends.
+/// Runs a real agent in its own network and mount namespaces, with NICs named like the machine's. A shell owns the namespaces and exits
+/// when its input closes, so nothing is left behind however the rehearsal ends.
 /// </summary>
 internal sealed class NodeAgent : IDisposable
 {
     private const string StatusFolder = "/run/slipway/xdp";
 
     /// <summary>
-    /// $1 is the folder, $2 the NICs; the rest is the agent's line. /sys shows the NICs of the namespace that mounted it.
+    /// The shell script. $1 is the folder, $2 lists the NICs, and the rest is the agent's command line. It remounts /sys, which shows the
+    /// NICs of the namespace that mounted it.
     /// </summary>
     private const string Home = """
         # Ctrl-C reaches the whole terminal: a shell that dies of it would leave its agent behind, which a shell makes deaf to it.
@@ -44,7 +45,7 @@ internal sealed class NodeAgent : IDisposable
         done
         """;
 
-    /// <summary>For an agent to start, by the clock on the wall.</summary>
+    /// <summary>The wall-clock timeout for the agent to start or exit.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private readonly string _folder;
@@ -86,7 +87,7 @@ internal sealed class NodeAgent : IDisposable
             RedirectStandardError = true,
             RedirectStandardOutput = true,
         };
-        // Else the runtime leaves a socket for debuggers behind.
+        // Otherwise the runtime leaves a diagnostics socket behind.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _shell = Process.Start(start)!;
         _shell.ErrorDataReceived += (_, _) => { };
@@ -99,7 +100,7 @@ internal sealed class NodeAgent : IDisposable
     private string ConfigFile => Path.Combine(_folder, "xdp.json");
 
     /// <summary>Starts a stopped agent.</summary>
-    /// <param name="config">Null for no file.</param>
+    /// <param name="config">The content of the agent's config file; null to write no file.</param>
     public void Start(string? config)
     {
         if (config is not null)
@@ -111,7 +112,7 @@ internal sealed class NodeAgent : IDisposable
         Toggle();
     }
 
-    /// <summary>Ends the agent's process. Its filter and its files stay.</summary>
+    /// <summary>Stops the agent's process. Its filter stays attached and its files remain.</summary>
     public void Stop()
     {
         if (_startedAt is not null)
@@ -122,11 +123,11 @@ internal sealed class NodeAgent : IDisposable
     }
 
     /// <summary>
-    /// A file of the agent's own, once it has had the time that it needs. Its date and the agent's start are told by the
-    /// rehearsal's clock, which runs ahead of the agent's; all else is as the agent wrote it.
+    /// Waits for the agent's first status, then reads one of its files. The writtenAt and startedAt times are shifted to the rehearsal's
+    /// clock, which runs ahead of the agent's.
     /// </summary>
-    /// <param name="path">On the node.</param>
-    /// <returns>Null when the agent has not written it.</returns>
+    /// <param name="path">The file's path on the node.</param>
+    /// <returns>Null if the agent has not written the file.</returns>
     public async Task<string?> ReadAsync(string path, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var waited = Stopwatch.StartNew();
@@ -146,7 +147,7 @@ internal sealed class NodeAgent : IDisposable
         return file.ToJsonString() + "\n";
     }
 
-    /// <summary>Lets it end, and all that holds it.</summary>
+    /// <summary>Closes the shell's input, which stops the agent and releases its namespaces.</summary>
     public void End() => _shell.StandardInput.Close();
 
     public void Dispose()
@@ -184,7 +185,7 @@ internal sealed class NodeAgent : IDisposable
         }
         catch (Exception error) when (error is JsonException or IOException)
         {
-            // The agent replaces it under us.
+            // The agent is replacing the file concurrently.
             return null;
         }
     }

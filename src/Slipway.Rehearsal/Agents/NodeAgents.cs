@@ -2,14 +2,16 @@ using System.Collections.Concurrent;
 
 namespace Slipway.Rehearsal.Agents;
 
-/// <summary>The real agents of a rehearsal, one a machine whose image has the extension.</summary>
+/// <summary>The real agents of a rehearsal, one for each machine whose image includes the extension.</summary>
 internal sealed class NodeAgents(AgentProgram program) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("slipway-agents-").FullName;
     private readonly ConcurrentDictionary<string, NodeAgent> _agents = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<NodeAgent> _ended = [];
 
-    /// <summary>Starts the service. Within one boot, it finds what its last process left in the kernel.</summary>
+    /// <summary>
+    /// Starts the service. After a restart within the same boot, the agent finds the kernel state that its previous process left.
+    /// </summary>
     /// <param name="links">Names of the machine's NICs.</param>
     /// <param name="config">The file in the service's container; null when there is none.</param>
     public void Start(string node, IReadOnlyList<string> links, string? config)
@@ -23,7 +25,7 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
         _agents[node] = new NodeAgent(program, Path.Combine(_folder, $"{node}-{Guid.NewGuid():N}"), links, config);
     }
 
-    /// <summary>Does not wait: the caller blocks all machines.</summary>
+    /// <summary>Stops a node's agent without waiting for it to exit, because the caller blocks all machines.</summary>
     public void Remove(string node)
     {
         if (_agents.TryRemove(node, out var agent))
@@ -33,7 +35,7 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
         }
     }
 
-    /// <summary>Null while none runs there.</summary>
+    /// <summary>Returns a node's agent; null if it has none.</summary>
     public NodeAgent? Find(string node) => _agents.GetValueOrDefault(node);
 
     public void Dispose()

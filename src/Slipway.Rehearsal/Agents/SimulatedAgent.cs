@@ -4,15 +4,17 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Rehearsal.Agents;
 
-/// <summary>One process of the filter's agent on a simulated node. It knows only the file that it was started with.</summary>
-/// <param name="File">Null when the container has none; empty when it has only the mount point of an earlier one.</param>
-/// <param name="Config">The configuration in force.</param>
-/// <param name="Finding">Why the file is not in force.</param>
+/// <summary>One process of the XDP agent on a simulated node. It uses only the config file that it was started with.</summary>
+/// <param name="File">
+/// The config file's content. Null if the container has no file; empty if only the mount point of an earlier file remains.
+/// </param>
+/// <param name="Config">The active configuration.</param>
+/// <param name="Finding">Why the file was rejected; null if it was not.</param>
 internal sealed record SimulatedAgent(string? File, JsonObject Config, string? Finding, DateTimeOffset StartedAt)
 {
     private readonly long _realStart = Stopwatch.GetTimestamp();
 
-    /// <summary>Its last status stays on the node.</summary>
+    /// <summary>When the process exited. Its last status stays on the node.</summary>
     public DateTimeOffset? EndedAt { get; set; }
 
     /// <summary>When its stake source last answered.</summary>
@@ -32,7 +34,7 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
     /// <summary>True if the agent observes although its configuration says guard or enforce.</summary>
     public bool FallsBack => NeedsStakeTable && Config["stake"] is null && (string?)Config["mode"] is "guard" or "enforce";
 
-    /// <summary>The mode in force, as a status spells it.</summary>
+    /// <summary>The effective mode, spelled as in the agent's status.</summary>
     public string Mode =>
         (string?)Config["mode"] switch
         {
@@ -50,9 +52,11 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
         return simulated > real ? simulated : real;
     }
 
-    /// <summary>Decides as the agent's ConfigWatch does.</summary>
-    /// <param name="former">The process before it, whose configuration replaces a bad file.</param>
-    /// <param name="isOld">Up to version 0.3.1 an agent observes without a file, and takes an empty file for a bad one.</param>
+    /// <summary>Starts a process and chooses its configuration as the agent's ConfigWatch does.</summary>
+    /// <param name="former">The previous process, whose configuration is kept if the file is invalid.</param>
+    /// <param name="isOld">
+    /// True for agent 0.3.1 or earlier, which runs in observe mode without a file and treats an empty file as invalid.
+    /// </param>
     public static SimulatedAgent Start(string? file, SimulatedAgent? former, bool isOld, DateTimeOffset now) =>
         file switch
         {

@@ -21,7 +21,7 @@ internal static class BoltFile
     private const ulong FreeListPage = 2;
     private const ulong RootPage = 3;
 
-    /// <param name="buckets">Sorted by name, and the entries of each by key.</param>
+    /// <param name="buckets">The buckets, sorted by name, each with its entries sorted by key.</param>
     public static byte[] Write(params (byte[] Name, (byte[] Key, byte[] Value)[] Entries)[] buckets)
     {
         var root = new List<(byte[], byte[])>();
@@ -64,7 +64,7 @@ internal static class BoltFile
             entries.Length,
             Bytes(writer =>
             {
-                // Each entry tells how far behind it its key lies.
+                // Each entry stores the offset from itself to its key.
                 var distance = entries.Length * Header;
                 foreach (var (key, value) in entries)
                 {
@@ -80,7 +80,7 @@ internal static class BoltFile
             })
         );
 
-    /// <summary>A page, and as many more as its content overflows into.</summary>
+    /// <summary>Builds a page, plus the overflow pages that its content needs.</summary>
     private static byte[] Pages(ulong id, ushort kind, int count, byte[] content)
     {
         var pages = new byte[(Header + content.Length + Page - 1) / Page * Page];

@@ -14,7 +14,7 @@ internal sealed class EtcdJoins(SimulationState world, Action onJoined)
 
         if (!node.WaitsForEtcd)
         {
-            // The node has gone down since it asked, or has become a member of another cluster.
+            // The node has gone down or joined another cluster since it was queued.
             JoinNext(etcd);
             return;
         }
@@ -25,7 +25,7 @@ internal sealed class EtcdJoins(SimulationState world, Action onJoined)
             return;
         }
 
-        // A member of the same name is what is left of the machine's former life (Talos: services/etcd.go, addMember).
+        // A member with the same name is left over from the machine's previous installation (Talos: services/etcd.go, addMember).
         if (etcd.Members.Find(member => member.Hostname == node.Hostname) is { } former)
         {
             if (etcd.RefuseRemoval(former) is not null)

@@ -7,8 +7,9 @@ using Google.Protobuf.WellKnownTypes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The form of an etcd snapshot: a bolt database and its SHA-256 (etcd: server/etcdserver/api/v3rpc/maintenance.go). One key holds all that
-/// the rehearsed Kubernetes API keeps. Two more hold the CA and a kubelet's Lease, by which a snapshot's cluster and age are known.
+/// Reads and writes etcd snapshots: a bolt database followed by its SHA-256 (etcd: server/etcdserver/api/v3rpc/maintenance.go). One key
+/// holds all data of the simulated Kubernetes API. Two more hold the CA and a kubelet's Lease, which identify the snapshot's cluster and
+/// age.
 /// </summary>
 internal static class EtcdSnapshot
 {
@@ -32,7 +33,9 @@ internal static class EtcdSnapshot
         return (Encoding.UTF8.GetBytes($"{member.Id:x}"), Encoding.UTF8.GetBytes(json));
     }
 
-    /// <summary>etcd files each value under its revision (etcd: api/mvccpb, KeyValue; server/storage/mvcc/revision.go).</summary>
+    /// <summary>
+    /// Encodes a key and value under their revision, as etcd stores them (etcd: api/mvccpb, KeyValue; server/storage/mvcc/revision.go).
+    /// </summary>
     private static (byte[] Key, byte[] Value) Revision(long revision, string key, byte[] value)
     {
         var id = new byte[17];
@@ -50,7 +53,10 @@ internal static class EtcdSnapshot
         );
     }
 
-    /// <summary>In protobuf, as Kubernetes keeps them (k8s.io/api: core/v1 ConfigMap, coordination/v1 Lease).</summary>
+    /// <summary>
+    /// Builds the CA ConfigMap and a kubelet Lease in protobuf, as Kubernetes stores them (k8s.io/api: core/v1 ConfigMap, coordination/v1
+    /// Lease).
+    /// </summary>
     private static (string Key, byte[] Value)[] Marks(string ca, DateTimeOffset now) =>
         [
             (
@@ -63,7 +69,10 @@ internal static class EtcdSnapshot
             ),
         ];
 
-    /// <returns>Why a node cannot start from it, in its log's words (etcd: etcdutl/snapshot/v3_snapshot.go); null when it can.</returns>
+    /// <returns>
+    /// The error that a node logs when it cannot restore the snapshot (etcd: etcdutl/snapshot/v3_snapshot.go); null if the snapshot is
+    /// valid.
+    /// </returns>
     public static string? Problem(byte[]? snapshot, bool skipsHash)
     {
         if (snapshot is null)
@@ -86,7 +95,7 @@ internal static class EtcdSnapshot
             : "error recovering from the snapshot: expected sha256 of the data, got another";
     }
 
-    /// <returns>Nothing for the snapshot of a real etcd.</returns>
+    /// <returns>The data of the simulated Kubernetes API; empty for a snapshot of a real etcd.</returns>
     public static byte[] Content(byte[] snapshot)
     {
         var key = ProtoFields.Text(1, StoreKey);

@@ -6,13 +6,13 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Clusters;
 
-/// <param name="Id">As EtcdMember.id on the wire.</param>
+/// <param name="Id">The member ID, as in the API's EtcdMember.id.</param>
 internal sealed record EtcdMembership(ulong Id, string Hostname, string Address, RehearsedNode Node)
 {
     public string PeerUrl => FormatPeerUrl(Address);
 
     /// <summary>Derives the ID as etcd does (etcd: membership/member.go, computeMemberID).</summary>
-    /// <param name="suffix">The cluster token at a bootstrap, nothing at a restore, and the time at a join.</param>
+    /// <param name="suffix">The cluster token for a bootstrap, empty for a restore, and the current time for a join.</param>
     [SuppressMessage("Security", "CA5350", Justification = "etcd defines its member IDs with SHA-1.")]
     public static EtcdMembership Create(RehearsedNode node, string suffix)
     {
@@ -25,22 +25,22 @@ internal sealed record EtcdMembership(ulong Id, string Hostname, string Address,
 }
 
 /// <summary>
-/// One etcd cluster. A second bootstrap makes a second one, with the same keys and other data: the disaster that Slipway must never cause.
+/// One etcd cluster. A second bootstrap creates a second cluster with the same keys but different data, which Slipway must never cause.
 /// </summary>
 internal sealed class EtcdState
 {
-    /// <summary>Members talk to each other there.</summary>
+    /// <summary>The port for traffic between members.</summary>
     public const int PeerPort = 2380;
 
     public List<EtcdMembership> Members { get; } = [];
 
-    /// <summary>Those whose etcd runs now.</summary>
+    /// <summary>The nodes on which etcd is running.</summary>
     public HashSet<RehearsedNode> Running { get; } = [];
 
     /// <summary>Members that have had no quorum since they started. They serve no client (etcd: server/embed/serve.go).</summary>
     public HashSet<RehearsedNode> AwaitingQuorum { get; } = [];
 
-    /// <summary>Control planes that wait to become members; etcd takes in one at a time.</summary>
+    /// <summary>Control planes that are waiting to join; etcd adds one member at a time.</summary>
     public Queue<RehearsedNode> Joining { get; } = [];
 
     public bool JoinInProgress { get; set; }
@@ -50,12 +50,12 @@ internal sealed class EtcdState
 
     public long RaftIndex { get; set; } = 1000;
 
-    /// <summary>The Kubernetes objects from when another cluster replaced this one; null until then.</summary>
+    /// <summary>The Kubernetes objects at the time that another cluster replaced this cluster; null until then.</summary>
     public byte[]? Content { get; set; }
 
     /// <summary>
-    /// Why a member cannot be removed now, in etcd's words; null when it can (etcd: server.go, mayRemoveMember). A dead member can go, a
-    /// running one only while enough others run.
+    /// Returns etcd's error if a member cannot be removed, or null (etcd: server.go, mayRemoveMember). A stopped member can be removed; a
+    /// running member only if the others keep quorum.
     /// </summary>
     public string? RefuseRemoval(EtcdMembership leaving)
     {

@@ -4,10 +4,12 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Clusters;
 
-/// <summary>Hosts and a Kubernetes of their own for rehearsed machines, in place of loopback addresses and the simulated API.</summary>
+/// <summary>
+/// Provides separate hosts and a separate Kubernetes for rehearsed machines, instead of loopback addresses and the simulated API.
+/// </summary>
 internal interface IRehearsalSite : IRehearsedKubernetes
 {
-    /// <summary>Where the Kubernetes API is going to be.</summary>
+    /// <summary>The address at which the Kubernetes API will listen.</summary>
     Uri Endpoint { get; }
 
     /// <param name="machine">Its index, control planes first.</param>

@@ -6,13 +6,13 @@ using Slipway.Rehearsal.Kubernetes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The Kubernetes half of a rehearsal as the Talos half needs it: born when the first control plane's static pods run,
-/// told about kubelets, and telling when a node turns Ready. Calls may come under a lock: they return at once and do their
-/// work elsewhere, in order.
+/// The Kubernetes side of a rehearsal, as the Talos side uses it. It starts when the first control plane's static pods run, receives
+/// kubelet events and reports node readiness. Callers may hold a lock, so methods return immediately and do their work in the background,
+/// in order.
 /// </summary>
 internal interface IRehearsedKubernetes
 {
-    /// <summary>A node's status in Kubernetes turned Ready, or stopped being so. Raised without any lock held.</summary>
+    /// <summary>Raised when a node becomes Ready or stops being Ready. No lock is held.</summary>
     event Action<string, bool>? NodeReadyChanged;
 
     /// <summary>The pods that simulated kubelets run. A Kubernetes with real kubelets lists none.</summary>
@@ -20,26 +20,30 @@ internal interface IRehearsedKubernetes
 
     void Start(KubernetesBootstrap birth);
 
-    /// <summary>The oldest API server that runs is of this version.</summary>
+    /// <summary>Sets the version of the oldest running API server.</summary>
     void SetVersion(ReleaseVersion version);
 
-    /// <summary>A kubelet registers its node, or tells its new version.</summary>
+    /// <summary>Registers a kubelet's node, or updates its version.</summary>
     void Register(RehearsedKubelet kubelet);
 
-    /// <summary>A kubelet stopped, or runs again, on a registered node.</summary>
+    /// <summary>Reports that the kubelet of a registered node has stopped or started again.</summary>
     void SetUp(string node, bool up);
 
-    /// <summary>Whether anyone serves the API: static pods on a node that is up, and etcd with quorum.</summary>
+    /// <summary>Sets whether the API is available, which requires static pods on a running node and etcd quorum.</summary>
     void SetAvailable(bool available);
 
-    /// <summary>Where the control planes make the API reachable now. A Kubernetes with a network of its own ignores this.</summary>
-    /// <param name="servers">The machine whose API server answers at each address; null where the holder's server is down.</param>
+    /// <summary>Sets the addresses at which the control planes serve the API. A Kubernetes with its own network ignores this.</summary>
+    /// <param name="servers">
+    /// The machine whose API server responds at each address; null if the API server of the address's owner is down.
+    /// </param>
     void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) { }
 
-    /// <summary>Everything that it keeps in etcd.</summary>
+    /// <summary>Returns all data that Kubernetes stores in etcd.</summary>
     byte[] Snapshot();
 
-    /// <summary>etcd has other data now. A changed object looks like a change that somebody made.</summary>
-    /// <param name="content">A former <see cref="Snapshot"/>; null for an empty etcd, in which the API server makes a new cluster.</param>
+    /// <summary>Replaces the data in etcd. Objects that differ appear as ordinary changes.</summary>
+    /// <param name="content">
+    /// An earlier <see cref="Snapshot"/>; null for an empty etcd, in which the API server creates a new cluster.
+    /// </param>
     void Restore(byte[]? content);
 }

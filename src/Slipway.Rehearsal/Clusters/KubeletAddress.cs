@@ -8,7 +8,10 @@ namespace Slipway.Rehearsal.Clusters;
 /// <summary>Chooses a Node's InternalIP among the machine's addresses (Talos: controllers/k8s/nodeip.go).</summary>
 internal static class KubeletAddress
 {
-    /// <summary>The loopback address stands for the machine's first one, and for a lease that the rehearsal does not know.</summary>
+    /// <summary>
+    /// Returns the node's InternalIP. The loopback address represents the machine's first address, and any DHCP lease that the rehearsal
+    /// does not know.
+    /// </summary>
     public static IPAddress Choose(RehearsedNode node)
     {
         if (node.Active is not { } config)

@@ -47,7 +47,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     private EtcdJoins Joins => field ??= new(world, UpdateAvailability);
 
-    /// <summary>Everything that etcd holds.</summary>
+    /// <summary>Returns a snapshot of all data in etcd.</summary>
     public byte[] TakeSnapshot(EtcdState? etcd) =>
         EtcdSnapshot.Write(
             etcd?.Content ?? _kubernetes?.Snapshot() ?? [],
@@ -56,14 +56,14 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
             etcd?.Members
         );
 
-    /// <summary>A new etcd cluster begins with this node.</summary>
-    /// <param name="content">Content of the snapshot that it recovers from; null for an empty one.</param>
+    /// <summary>Creates a new etcd cluster with this node as its first member.</summary>
+    /// <param name="content">The content of the snapshot to recover from; null for an empty cluster.</param>
     public EtcdState BootstrapEtcd(RehearsedNode node, byte[]? content)
     {
         var etcd = new EtcdState();
         etcd.Members.Add(EtcdMembership.Create(node, content is null ? "etcd-cluster" : ""));
         etcd.Running.Add(node);
-        // Those who waited join whichever cluster appeared first, unless nothing is left of it on machines that are on.
+        // Waiting nodes join the first cluster, unless no powered-on machine still has its data.
         if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not ApiPresence.Away }))
         {
             Serve(etcd, content);
@@ -78,7 +78,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         return etcd;
     }
 
-    /// <summary>A control plane without etcd data asks in. Nothing happens until there is an etcd to join.</summary>
+    /// <summary>Queues a control plane without etcd data to join etcd. Does nothing if there is no etcd cluster yet.</summary>
     public void Join(RehearsedNode node)
     {
         if (_etcd is { } etcd && !etcd.Joining.Contains(node))
@@ -90,7 +90,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     public void EtcdUp(EtcdState etcd, RehearsedNode node)
     {
-        // A member that was removed exits as soon as its peers tell it so.
+        // A removed member exits as soon as its peers report the removal.
         if (etcd.Members.Exists(member => member.Node == node))
         {
             etcd.Running.Add(node);
@@ -126,16 +126,14 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
         _kubernetes?.SetUp(node.NodeName, up: false);
 
-        // The kubelet of a second machine with that name goes on reporting, and so gets the Node.
+        // If a second machine has the same name, its kubelet keeps reporting and takes over the Node.
         if (_runningKubelets.FirstOrDefault(other => other.NodeName == node.NodeName) is { Active: { } config } second)
         {
             KubeletUp(second, config);
         }
     }
 
-    /// <summary>
-    /// A machine was wiped. Kubernetes keeps its Node, and etcd its member, which is dead from now on, unless somebody removed them.
-    /// </summary>
+    /// <summary>Handles a wiped machine. Its Kubernetes Node and its now dead etcd member remain until they are removed.</summary>
     public void Forget(RehearsedNode node)
     {
         Discovered.Remove(node.Info.Name);
@@ -146,7 +144,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
     }
 
-    /// <summary>kube-apiserver and its siblings run on this control plane.</summary>
+    /// <summary>Records that kube-apiserver and the other static pods are running on this control plane.</summary>
     public void StaticPodsUp(RehearsedNode node, NodeConfig config)
     {
         _apiServers[node] = StaticPodSettings.VersionOf(StaticPodSettings.Image("kube-apiserver", config));
@@ -205,7 +203,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
     }
 
-    /// <summary>Each API server answers at its machine's address, and at the virtual IPs that the machine holds.</summary>
+    /// <summary>Serves each API server at its machine's address and at the virtual IPs that the machine holds.</summary>
     public void UpdateAddresses()
     {
         VirtualIps.Elect(_etcd is { HasQuorum: true } ? _etcd.Running : [], HasResigned);
@@ -222,7 +220,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
             !_apiServers.ContainsKey(node) && world.Clock.GetUtcNow() - _stoppedApiServers.GetValueOrDefault(node) >= VirtualIps.Lingering;
     }
 
-    /// <summary>A kubelet runs; it registers once there is an API, and only under the same Kubernetes CA.</summary>
+    /// <summary>Records a running kubelet. It registers only if the API exists and uses the same Kubernetes CA.</summary>
     public void KubeletUp(RehearsedNode node, NodeConfig config)
     {
         if (config.KubernetesCa is null || config.KubernetesCa.Certificate.Trim() != _kubernetesCa?.Certificate.Trim())
@@ -272,7 +270,9 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         _kubernetes?.SetUp(node.NodeName, up: true);
     }
 
-    /// <summary>Labels and taints need no reboot. The restart of the kubelet for new taints, from Talos 1.14 on, is not played.</summary>
+    /// <summary>
+    /// Applies changed labels and taints, which need no reboot. The kubelet restart that new taints cause from Talos 1.14 is not simulated.
+    /// </summary>
     public void MarksMayChange(RehearsedNode node, NodeConfig config)
     {
         if (_kubelets.GetValueOrDefault(node.NodeName) == node && _registered[node.NodeName].Marks != ListMarks(config))
@@ -281,7 +281,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
     }
 
-    /// <summary>For the fault that takes the API away for a time.</summary>
+    /// <summary>Makes the API unavailable or restores it, for the injected fault that causes a temporary API outage.</summary>
     public void HoldAway(bool away)
     {
         _heldAway = away;
@@ -299,8 +299,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     }
 
     /// <summary>
-    /// A second restore at one address repeats the member ID and the cluster ID. The leader of the previous cluster takes that member
-    /// for its own and replaces its data, as was seen on Talos 1.13.9.
+    /// Simulates a second restore at the same address, which repeats the member ID and cluster ID. The previous cluster's leader treats
+    /// that member as its own and overwrites its data, as observed on Talos 1.13.9.
     /// </summary>
     private void OverwriteRestoredMember(EtcdState previous)
     {

@@ -15,11 +15,11 @@ using Slipway.Talos.Pki;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The served Kubernetes API as the Talos half sees it. Orders are carried out one after the other, off the caller's thread.
+/// Connects the simulated Kubernetes API server to the Talos side of a rehearsal. Calls run in order, on a background thread.
 /// </summary>
 /// <param name="containers">Supplies the containers of a cluster with this store.</param>
-/// <param name="endpoint">The rehearsal's endpoint. Only a virtual IP or <see cref="StartLoadBalancer"/> makes it answer.</param>
-/// <param name="machines">The addresses of all machines. One certificate serves every control plane, also a later one.</param>
+/// <param name="endpoint">The rehearsal's endpoint. It responds only through a virtual IP or after <see cref="StartLoadBalancer"/>.</param>
+/// <param name="machines">The addresses of all machines. One certificate covers every control plane, including those added later.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,
     ReleaseVersion version,
@@ -40,12 +40,14 @@ internal sealed class ServedKubernetes(
 
     public event Action<string, bool>? NodeReadyChanged;
 
-    /// <summary>Why the API could not be served; null as long as all is well.</summary>
+    /// <summary>The first error that prevented serving the API; null if there is none.</summary>
     public Exception? Failure { get; private set; }
 
     public IEnumerable<JsonObject> Pods => _store.List(BuiltInResources.Pods).Items.Select(pod => pod.Json);
 
-    /// <summary>Like a real one, it accepts connections before there is an API server behind it.</summary>
+    /// <summary>
+    /// Starts the simulated load balancer. Like a real load balancer, it accepts connections before any API server is running.
+    /// </summary>
     public void StartLoadBalancer()
     {
         _hasLoadBalancer = true;
@@ -77,7 +79,7 @@ internal sealed class ServedKubernetes(
                 },
                 CancellationToken.None
             );
-            // It answers once its cluster says so.
+            // The API stays unavailable until the cluster calls SetAvailable.
             api.Available = false;
             api.NodeReadyChanged += (node, ready) => NodeReadyChanged?.Invoke(node, ready);
             _api = api;
@@ -95,7 +97,7 @@ internal sealed class ServedKubernetes(
     public void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) =>
         Order(() =>
         {
-            // A rehearsal opens no socket beyond loopback, whatever a config says.
+            // A rehearsal listens only on loopback, whatever addresses a config contains.
             var local = servers.Where(pair => IPAddress.IsLoopback(pair.Key.Address)).ToDictionary();
             if (_hasLoadBalancer)
             {
@@ -127,7 +129,7 @@ internal sealed class ServedKubernetes(
         await _sockets.DisposeAsync();
     }
 
-    /// <summary>Time stands still until the order is carried out: it is work of this very instant.</summary>
+    /// <summary>Queues background work. The virtual clock pauses until the work finishes, so it takes no simulated time.</summary>
     private void Order(Func<Task> order)
     {
         lock (_gate)
@@ -194,7 +196,7 @@ internal sealed class ServedKubernetes(
             .. birth.Names,
             .. machines.Select(address => $"{address}"),
         ];
-        // From before the rehearsal's start and for long: helm and kubectl go by the real clock, Slipway by the virtual one.
+        // The certificate is backdated and long-lived, because helm and kubectl use the real clock while Slipway uses the virtual clock.
         var pair = ServerCertificates.Issue(
             birth.Ca,
             [.. all.Select(name => IPAddress.TryParse(name, out var address) ? address : null).OfType<IPAddress>().Distinct()],

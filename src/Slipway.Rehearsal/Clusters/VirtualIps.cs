@@ -6,8 +6,8 @@ using Slipway.Rehearsal.Resources;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The election of each virtual IP's holder (Talos: controllers/network/operator/vip.go). A control plane stands for it while its etcd
-/// works, whether or not its API server runs. Guarded by the world's lock.
+/// Elects the holder of each virtual IP (Talos: controllers/network/operator/vip.go). A control plane is a candidate while its etcd works,
+/// even if its API server is down. Guarded by the world's lock.
 /// </summary>
 internal sealed class VirtualIps
 {
@@ -18,7 +18,7 @@ internal sealed class VirtualIps
         new Dictionary<IPAddress, (RehearsedNode Node, string Link)>();
 
     /// <param name="members">Control planes whose etcd works.</param>
-    /// <param name="hasResigned">True for one that has noticed that its API server is gone: it goes to the end of the queue.</param>
+    /// <param name="hasResigned">True for a node that has noticed that its API server is down, which gives it the lowest priority.</param>
     public void Elect(IEnumerable<RehearsedNode> members, Func<RehearsedNode, bool> hasResigned) =>
         Holders = (
             from node in members
@@ -36,7 +36,7 @@ internal sealed class VirtualIps
         && Configured(node).Any(configured => configured.Address.Equals(address))
         && !Holders.ContainsKey(address);
 
-    /// <summary>Talos waits for ever for a link that does not exist.</summary>
+    /// <summary>Lists a node's virtual IPs. Skips those on a missing link, for which Talos waits forever.</summary>
     private static IEnumerable<(IPAddress Address, string Link)> Configured(RehearsedNode node)
     {
         var documents = (node.Active?.DocumentsOf("Layer2VIPConfig") ?? []).Select(document =>

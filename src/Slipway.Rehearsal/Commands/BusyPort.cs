@@ -4,10 +4,10 @@ using Slipway.Core.Ports;
 namespace Slipway.Rehearsal.Commands;
 
 /// <summary>
-/// Stands before a port of the run and holds the rehearsal's clock still while a call is under way. Handshakes, answers and helm take real
-/// time, more of it the more nodes one process plays: a clock that leaps meanwhile runs into the run's own timeouts.
+/// A proxy around one of the run's clients that pauses the virtual clock during each call. Handshakes, responses and helm take real time,
+/// which grows with the number of simulated nodes. If the clock advanced meanwhile, the run's timeouts would expire.
 /// </summary>
-#pragma warning disable CA1852 // The runtime derives the port's class from this one.
+#pragma warning disable CA1852 // DispatchProxy derives the proxy class from this class.
 internal class BusyPort : DispatchProxy
 #pragma warning restore CA1852
 {
@@ -53,7 +53,8 @@ internal class BusyPort : DispatchProxy
     }
 
     /// <summary>
-    /// A pull, and a call that tells its progress, take their time in the node, which is virtual: time must be free to go on.
+    /// True if the clock pauses during this call. Image pulls and calls that report progress take virtual time on the node, so the clock
+    /// must keep running.
     /// </summary>
     private static bool IsHeld(MethodInfo method) =>
         method.ReturnType.IsAssignableTo(typeof(Task))
@@ -69,7 +70,7 @@ internal class BusyPort : DispatchProxy
             TaskScheduler.Default
         );
 
-    /// <summary>Once the present state has come, what comes next is the node's own doing, in virtual time.</summary>
+    /// <summary>Pauses the clock until the first item, which is the current state. Later items depend on virtual time passing.</summary>
     private static async IAsyncEnumerable<T> UntilFirstAsync<T>(IAsyncEnumerable<T> items, VirtualClock clock)
     {
         using var busy = clock.Busy();

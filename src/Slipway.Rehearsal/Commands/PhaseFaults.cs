@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Rehearsal.Commands;
 
-/// <summary>Tells rehearsed machines how far the run is, so that faults can strike as a phase begins.</summary>
+/// <summary>Notifies rehearsed machines when a phase of the run begins, so that faults can be injected at that phase.</summary>
 internal sealed class PhaseFaults(RehearsalHost machines) : IReporter
 {
     public void Report(RunEvent runEvent)

@@ -61,7 +61,7 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
         return disk;
     }
 
-    /// <summary>Copies a value with its paths rebased. An alias becomes a value of its own, so that each node can differ.</summary>
+    /// <summary>Copies a value and rebases its paths. Aliases become independent copies, so that each node can differ.</summary>
     private YamlNode Copy(YamlNode node, string[] keys) =>
         node switch
         {
@@ -82,7 +82,10 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
             _ => false,
         };
 
-    /// <summary>A path that leaves the folder is absolute, because a symbolic link may lead to the folder.</summary>
+    /// <summary>
+    /// Makes a path relative to the rehearsal's folder. Paths outside it stay absolute, because the folder may be reached through a
+    /// symbolic link.
+    /// </summary>
     private string Rebase(string path)
     {
         var full = RegularFile.IsInherited(path) ? path : UserPaths.Resolve(path, own.Folder);

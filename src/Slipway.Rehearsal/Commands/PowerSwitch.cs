@@ -16,7 +16,7 @@ internal static class PowerSwitch
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Listens before it returns its task, and answers until it is cancelled.</summary>
+    /// <summary>Starts listening before it returns its task, and serves requests until cancelled.</summary>
     public static async Task ServeAsync(RehearsalHost host, string folder, CancellationToken cancellationToken)
     {
         var id = Guid.NewGuid().ToString("N");
@@ -34,7 +34,7 @@ internal static class PowerSwitch
             }
             catch (Exception error) when (error is SocketException or OperationCanceledException)
             {
-                // A client that goes away must not end the rehearsal.
+                // A client that disconnects must not end the rehearsal.
             }
         }
     }
@@ -73,6 +73,6 @@ internal static class PowerSwitch
 
     private static Socket CreateSocket() => new(AddressFamily.Unix, SocketType.Seqpacket, ProtocolType.Unspecified);
 
-    // An abstract name, because the folder's path may be longer than the 108 bytes that a socket's may have.
+    // Use an abstract socket name, because the folder's path may exceed the 108-byte limit of a socket path.
     private static UnixDomainSocketEndPoint ToEndPoint(string id) => new($"\0slipway-rehearsal-{id}");
 }

@@ -25,12 +25,12 @@ internal sealed class RehearsalSession : IAsyncDisposable
 
     public ClusterSession Cluster { get; }
 
-    /// <summary>Holds cluster.yaml and all that the run leaves.</summary>
+    /// <summary>The folder with cluster.yaml and all files that the run writes.</summary>
     public string Folder { get; }
 
-    /// <param name="folder">Exists and is empty.</param>
+    /// <param name="folder">An existing, empty folder.</param>
     /// <param name="own">The user's spec, or null to generate a spec for the rehearsed machines.</param>
-    /// <param name="chart">Takes the place of the spec's chart.</param>
+    /// <param name="chart">Overrides the spec's chart.</param>
     public static async Task<RehearsalSession> StartAsync(
         RehearsalOptions options,
         string folder,
@@ -142,7 +142,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
         var text = host.ClusterYaml();
         if (chart is not null)
         {
-            // Later commands in this folder must not go back to the stand-in.
+            // Write the chart into the spec, so that later commands in this folder do not revert to the stub chart.
             var key = chart.Kind == ChartSourceKind.Folder ? "folder" : "archive";
             text = text.Replace("standIn: true", $"{key}: {JsonSerializer.Serialize(chart.Location)}", StringComparison.Ordinal);
         }

@@ -78,7 +78,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         try
         {
             PrivateFolder(folder);
-            // The options make the clock. Made in this flow, it stands still while the run computes.
+            // Rehearsal() creates the clock. Creating it in this async flow makes it pause while the run computes.
             await using var session = await StartAsync(context, _options.Rehearsal(context, folder), folder, cancellationToken);
             context.Output.Redactor.Register(session.Cluster.Secrets);
             if (context.Settings.File is not null)
@@ -122,7 +122,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         var own = await SpecInput.ReadAsync(context, cancellationToken);
         var spec = SpecReader.Read(own.File, own.Text);
         SpecFolder.ThrowIfErrors(spec.Findings);
-        // Rehearsed machines reach each other whatever the spec says, so the real network is judged before they take its place.
+        // Rehearsed machines can always reach each other, so validate the spec's real network before they replace its nodes.
         var described = new DesiredStateBuilder(spec.Spec!, own.OpenFolder()).ReadNetworks([]);
         SpecFolder.ThrowIfErrors([.. NetworkFit.CheckNewCluster(described, own.File)]);
         SpecFolder.ThrowIfErrors([
@@ -157,7 +157,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         );
     }
 
-    /// <summary>After everything that may be refused: a folder that is not empty would be, the next time.</summary>
+    /// <summary>Writes the initial secrets. Call this after all validation, because a retry would reject the non-empty folder.</summary>
     private static void BeginWith(Sensitive? secrets, string folder)
     {
         if (secrets is not null)
@@ -177,7 +177,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             Kubernetes = spec.Kubernetes,
         };
 
-    /// <summary>A run that fails leaves machines to look at, just as one that does not.</summary>
+    /// <summary>Runs the rehearsal and keeps the machines running for inspection, even if the run fails.</summary>
     private async Task<int> RunAndStandAsync(CommandContext context, RehearsalSession session, CancellationToken cancellationToken)
     {
         int exitCode;
@@ -200,7 +200,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         context.Output.Message(DescribeSimulation(session));
         var keepsFiles = context.Get(_options.Folder) is not null || context.Get(_options.Keep);
         var wall = context.Environment.Time.GetTimestamp();
-        // Rehearsed machines need nobody's approval, also when a fault makes the run do more than the first look showed.
+        // Rehearsed machines need no approval, even when a fault adds actions that were not in the initial plan.
         var operations = session.Cluster.Operations(context, new PhaseFaults(session.Host)) with
         {
             Approver = new YesApprover { ApprovesUnplanned = true },
@@ -246,7 +246,10 @@ internal sealed class RehearseCommand : SlipwayCommand
         return proof?.Evidence.Failed > 0 ? ExitCodes.Preflight : ExitCodes.Ok;
     }
 
-    /// <summary>The notes of a failed run name its journal and a rollback, which are deleted with the temporary directory.</summary>
+    /// <summary>
+    /// Runs without notes, because the notes of a failed run refer to its journal and rollback, which are deleted with the temporary
+    /// directory.
+    /// </summary>
     private static async Task<RunReport> RunInTemporaryDirectoryAsync(
         CommandContext context,
         OperationRunner operations,
@@ -322,10 +325,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>
-    /// To other processes the machines' time goes on at least as fast as their own: what a node does by itself after a while, it
-    /// does for them too.
-    /// </summary>
+    /// <summary>Advances the virtual clock at least as fast as real time, so that other processes see the nodes' timed behavior.</summary>
     private static async Task FlowAsync(TimeProvider wall, TimeProvider machines, CancellationToken cancellationToken)
     {
         var step = TimeSpan.FromSeconds(1);
@@ -339,7 +339,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         }
         catch (OperationCanceledException)
         {
-            // Ctrl-C is how standing ends.
+            // Ctrl-C is the normal way to stop.
         }
     }
 

@@ -88,7 +88,7 @@ internal sealed class RehearseOptions
         CompletionSources = { FileCompletions.Source(".o") },
     };
 
-    /// <summary>Where image/build.sh leaves it.</summary>
+    /// <summary>The output path of image/build.sh.</summary>
     private const string BuiltAgent = "artifacts/agent/xdp-agent";
 
     public Option<string?> Folder { get; } =
@@ -137,7 +137,7 @@ internal sealed class RehearseOptions
             PowerOn,
         ];
 
-    /// <exception cref="BadInputException">A version or a fault is none.</exception>
+    /// <exception cref="BadInputException">A version or a fault is invalid.</exception>
     public RehearsalOptions Rehearsal(CommandContext context, string folder) =>
         new()
         {
@@ -151,9 +151,9 @@ internal sealed class RehearseOptions
             Filter = true,
             // A spec that is kept starts in mode observe, because scripts edit it.
             GuardsFloods = context.Get(Folder) is null && !context.Get(Keep) && !context.Get(Blank),
-            // For blank machines 'init' writes the ports, and scripts that use the ready-made spec append a key 'policies' of their own.
+            // For blank machines, 'init' writes the ports, and scripts that use the generated spec append their own 'policies' key.
             OpensGossip = !context.Get(Blank),
-            // A layout needs kernel arguments in the installer, which is in the way of whoever edits the spec or tries other images.
+            // A CPU layout needs kernel arguments in the installer, which gets in the way of editing the spec or trying other images.
             HasCpuLayout =
                 context.Get(Folder) is null
                 && !context.Get(Blank)
@@ -166,7 +166,7 @@ internal sealed class RehearseOptions
             LedgerPath = Path.Combine(folder, "ledger.ndjson"),
         };
 
-    /// <summary>Null when a stand-in has to do.</summary>
+    /// <summary>Returns the real agent to run; null to use the simulated agent.</summary>
     private AgentProgram? Agent(CommandContext context)
     {
         var given = context.Get(_agent);
@@ -174,7 +174,7 @@ internal sealed class RehearseOptions
         var filter = context.FullPath(context.Get(_object)!);
         if (given is null)
         {
-            // A real agent gets neither packets nor stakes on a simulated machine, so there would be nothing to verify.
+            // On a simulated machine, a real agent receives no packets or stake data, so there would be nothing to verify.
             return !context.Get(Verify) && Environment.IsPrivilegedProcess && File.Exists(agent) && File.Exists(filter)
                 ? new AgentProgram { Agent = agent, Filter = filter }
                 : null;
@@ -193,8 +193,8 @@ internal sealed class RehearseOptions
             : new AgentProgram { Agent = agent, Filter = filter };
     }
 
-    /// <summary>Null leaves it to the spec.</summary>
-    /// <exception cref="BadInputException">There is nothing at the path.</exception>
+    /// <summary>Returns the chart from --chart; null to use the spec's chart.</summary>
+    /// <exception cref="BadInputException">The path does not exist.</exception>
     public ChartSource? Chart(CommandContext context) =>
         context.Get(_chart) switch
         {
@@ -204,8 +204,8 @@ internal sealed class RehearseOptions
             { } path => throw TextFiles.Bad("--chart", $"file not found: {path}", "a directory or .tgz file", null),
         };
 
-    /// <summary>The content of the file that is to be begun with, still encrypted if it was; null when none is named.</summary>
-    /// <exception cref="SlipwayException">There is no such file, it cannot be read, or it holds no secrets of a cluster.</exception>
+    /// <summary>Returns the content of the --secrets file, without decrypting it; null if the option is not given.</summary>
+    /// <exception cref="SlipwayException">The file is missing, is unreadable or does not contain cluster secrets.</exception>
     public Sensitive? Secrets(CommandContext context)
     {
         if (context.Get(_secrets) is not { } path)
@@ -248,15 +248,15 @@ internal sealed class RehearseOptions
     }
 }
 
-/// <summary>Which Talos rehearsed machines run: one for all, and others for some of them.</summary>
+/// <summary>The Talos versions of rehearsed machines: a default, and overrides for individual nodes.</summary>
 internal sealed record MachineVersions(ReleaseVersion Talos, IReadOnlyDictionary<string, ReleaseVersion> ByNode)
 {
     private const string Option = "--talos-version";
 
     private static readonly ReleaseVersion s_default = new(1, 13, 9);
 
-    /// <summary>From <c>v1.13.9</c> and <c>cp1=v1.10.9</c>, each in a value of its own or with commas between them.</summary>
-    /// <exception cref="BadInputException">One of them is no version, or two are for the same machines.</exception>
+    /// <summary>Parses values such as <c>v1.13.9</c> and <c>cp1=v1.10.9</c>, given separately or separated by commas.</summary>
+    /// <exception cref="BadInputException">A value is not a version, or two values apply to the same machines.</exception>
     public static MachineVersions Read(IEnumerable<string>? given)
     {
         ReleaseVersion? all = null;

@@ -13,13 +13,17 @@ using Spectre.Console;
 
 namespace Slipway.Rehearsal.Commands;
 
-/// <summary>This is what 'rehearse --verify' sees after the run: the report of 'verify', the validators, and Jupiter's workloads.</summary>
+/// <summary>
+/// The results that 'rehearse --verify' gathers after the run: the 'verify' report, the validators and Jupiter's workloads.
+/// </summary>
 internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<ValidatorReport> Validators, IReadOnlyList<Workload> Jupiter)
 {
-    /// <summary>These are the validators' nodes by the driver and MTU that they report.</summary>
+    /// <summary>The validators' nodes, grouped by the NIC driver and MTU that they report.</summary>
     private IReadOnlyList<IGrouping<string, string>> Nics { get; init; } = [];
 
-    /// <summary>Makes up the Secrets and other objects that validators wait for. Any content starts a simulated one.</summary>
+    /// <summary>
+    /// Creates placeholder Secrets and other objects that validators wait for. A simulated validator starts with any content.
+    /// </summary>
     public static IEnumerable<Manifest> CreateSources(ClusterSpec spec) =>
         [
             .. spec.Validators.Select(validator => ValidatorManifest.Namespace(validator.Namespace)),
@@ -34,7 +38,7 @@ internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<Val
 
     public static async Task<RehearsedProof> GatherAsync(RunContext run, CancellationToken cancellationToken) =>
         new(
-            // Simulated pods never start the probe's program, and a plain build has none.
+            // Simulated pods never run the probe binary, and a plain build does not include it.
             await EvidenceGatherer.GatherAsync(run, _ => Task.FromResult<byte[]>([]), suite: null, cancellationToken),
             await ValidatorSurvey.AskAsync(run, run.Wanted.Spec.Nodes, cancellationToken),
             await run.Kubernetes.WorkloadsAsync(run.Wanted.Spec.Policies.JupiterNamespace, cancellationToken)

@@ -8,10 +8,10 @@ using Slipway.Rehearsal.Hardware;
 
 namespace Slipway.Rehearsal.Commands;
 
-/// <summary>Gives rehearsed machines the leases, NICs and disks that a user's spec, patches and base configs speak of.</summary>
+/// <summary>Equips rehearsed machines with the DHCP leases, NICs and disks that a user's spec, patches and base configs refer to.</summary>
 internal static class SpecMachines
 {
-    /// <summary>Mistakes in the files are left to the loading of the cluster, which reports them.</summary>
+    /// <summary>Adapts the options to the spec. Errors in the files are ignored here and reported when the cluster is loaded.</summary>
     public static RehearsalOptions Fit(RehearsalOptions options, SpecInput own)
     {
         if ((own.Read ?? SpecReader.Read(own.File, own.Text)).Spec is not { } spec)
@@ -38,14 +38,17 @@ internal static class SpecMachines
     private static NodeHardware FitMtu(NodeHardware stock, RenderRequest request) =>
         request.Node.Interface is null ? stock with { DefaultMtu = request.Spec.Network.Mtu } : stock;
 
-    /// <summary>The volumes under the node's <c>disks</c> need no further disk: <see cref="SpecPlacement"/> moves them.</summary>
+    /// <summary>
+    /// Adds the NICs and disks that the config needs. Volumes in the node's <c>disks</c> need no extra disk, because
+    /// <see cref="SpecPlacement"/> reassigns them.
+    /// </summary>
     private static NodeHardware Equip(NodeHardware stock, NodeSpec node, IReadOnlyList<ConfigDocument> documents) =>
         documents
             .Where(document => document.Kind == "UserVolumeConfig" && !node.Disks.ContainsKey(document.Name ?? ""))
             .Select(volume => volume.Root.TextAt("provisioning", "diskSelector", "match") ?? "")
             .Aggregate(stock with { Links = NicSelector.Fit(stock.Links, FindNics(node, documents)) }, InstallTargets.Provide);
 
-    /// <summary>The NIC that has the cable comes first.</summary>
+    /// <summary>Lists the NICs that the config needs, with the connected NIC first.</summary>
     private static List<NicSelector> FindNics(NodeSpec node, IReadOnlyList<ConfigDocument> documents)
     {
         var network = NodeNetworkReader.Read(documents, node.Address);

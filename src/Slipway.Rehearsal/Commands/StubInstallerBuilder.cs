@@ -13,7 +13,7 @@ internal sealed class StubInstallerBuilder : IInstallerBuilder
 
     public async Task BuildAsync(ClusterSpec spec, NodeImage image, CancellationToken cancellationToken)
     {
-        // The machines tell archives apart by their digests, so each manifest includes the installer's name.
+        // The machines identify archives by digest, so each manifest includes the installer's name to make it unique.
         var manifest = $$"""[{"Config": "{{image.Name}}", "RepoTags": ["rehearsal.invalid/installer:{{image.Talos}}"], "Layers": []}]""";
         using var content = new MemoryStream(Encoding.UTF8.GetBytes(manifest));
         Directory.CreateDirectory(spec.InstallerFolder);

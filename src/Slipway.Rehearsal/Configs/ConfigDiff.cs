@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>The text that a dry run answers with: a line diff with headers, secrets in clear, as Talos writes it.</summary>
+/// <summary>Renders the response to a dry run as Talos does: a line diff with headers and unmasked secrets.</summary>
 internal static class ConfigDiff
 {
     public static string Render(string before, string after)
@@ -12,7 +12,8 @@ internal static class ConfigDiff
 
         var old = before.ReplaceLineEndings("\n").Split('\n');
         var @new = after.ReplaceLineEndings("\n").Split('\n');
-        // Common head and tail are cut off; between them all goes and all comes. Coarser than Talos', but of the same form.
+        // Everything between the common head and tail is shown as removed and added. This is coarser than Talos' diff, but has the same
+        // format.
         var head = old.Zip(@new).TakeWhile(pair => pair.First == pair.Second).Count();
         var tail = Math.Min(
             old.Reverse().Zip(@new.Reverse()).TakeWhile(pair => pair.First == pair.Second).Count(),

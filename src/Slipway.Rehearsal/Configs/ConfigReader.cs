@@ -7,9 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>
-/// Judges a config as a node of the given Talos version would: strict about kinds and keys, with every error at once
-/// (Talos pkg/machinery/config/configloader and container/validate.go). The rules are those that a client can get wrong; it
-/// is not the whole schema.
+/// Validates a config as a node of the given Talos version would: unknown kinds and keys are rejected, and all errors are reported at once
+/// (Talos pkg/machinery/config/configloader and container/validate.go). Covers the mistakes that a client can make, not the whole schema.
 /// </summary>
 internal static class ConfigReader
 {
@@ -87,11 +86,11 @@ internal static class ConfigReader
     }
 }
 
-/// <summary>A config that was read and judged.</summary>
+/// <summary>The result of parsing and validating a config.</summary>
 /// <param name="Config">Null when <paramref name="Errors"/> has any.</param>
 internal sealed record ConfigReading(NodeConfig? Config, IReadOnlyList<string> Errors, IReadOnlyList<string> Warnings)
 {
-    /// <summary>All errors in one text, one a line, as Talos answers them.</summary>
+    /// <summary>All errors, one per line, formatted as Talos returns them.</summary>
     public string ErrorText =>
         $"{Errors.Count} error{(Errors.Count == 1 ? "" : "s")} occurred:\n" + string.Concat(Errors.Select(error => $"\t* {error}\n"));
 }

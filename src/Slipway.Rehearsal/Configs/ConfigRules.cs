@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Configs;
 
 internal sealed record ConfigRuleContext(NodeConfig Config, ReleaseVersion Talos, NodeHardware Hardware, bool Installed, bool Saved);
 
-/// <summary>The rules of <see cref="ConfigReader"/>: each gives the errors it found, none stops the others.</summary>
+/// <summary>The rules of <see cref="ConfigReader"/>. Each rule returns its errors, and all rules always run.</summary>
 internal static class ConfigRules
 {
     private static readonly string[] s_rootKeys = ["version", "debug", "persist", "machine", "cluster"];
@@ -171,7 +171,7 @@ internal static class ConfigRules
             yield break;
         }
 
-        // From 1.14 on the node starts without an etcd CA and refuses only Bootstrap.
+        // From Talos 1.14, a node starts without an etcd CA and rejects only the Bootstrap call.
         if (config.EtcdCa?.Key is null && !context.Talos.IsAtLeast(1, 14))
         {
             yield return "key/cert pair is required for etcd CA (cluster.etcd.ca)";
@@ -220,8 +220,8 @@ internal static class ConfigRules
             : [];
 
     /// <summary>
-    /// From 1.11 on a node takes no Kubernetes that its Talos does not support, and from 1.14 on it does not boot with one either
-    /// (ValidateKubernetesImageTag, controllers/config/acquire.go).
+    /// From Talos 1.11, a node rejects a config with an unsupported Kubernetes version. From 1.14, it also refuses to boot with such a
+    /// config (ValidateKubernetesImageTag, controllers/config/acquire.go).
     /// </summary>
     private static IEnumerable<string> KubernetesImages(ConfigRuleContext context)
     {
@@ -246,7 +246,9 @@ internal static class ConfigRules
             .Select(part => $"{part.Component} image is not valid: {part.Image} cannot be used with Talos {context.Talos}");
     }
 
-    /// <summary>A text is a range, a single port a number (Talos pkg/machinery/config/types/network/port_range.go).</summary>
+    /// <summary>
+    /// Checks that a single port is a number and a range is a string (Talos pkg/machinery/config/types/network/port_range.go).
+    /// </summary>
     private static IEnumerable<string> PortRanges(ConfigRuleContext context) =>
         context
             .Config.DocumentsOf("NetworkRuleConfig")

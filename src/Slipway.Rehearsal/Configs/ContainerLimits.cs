@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>
-/// Whether Linux lets runc set the limits that a config gives to every container: by setrlimit(2) nobody may have more open files than
-/// fs.nr_open, nor a soft limit above the hard one. A node takes such a config, and then no pod starts on it.
+/// Checks whether runc can set the resource limits that a config gives every container. setrlimit(2) rejects an open file limit above
+/// fs.nr_open, and a soft limit above the hard limit. A node accepts such a config, but then cannot start any pod.
 /// </summary>
 internal static class ContainerLimits
 {
@@ -31,7 +31,7 @@ internal static class ContainerLimits
         "RLIMIT_RTTIME",
     ];
 
-    /// <summary>runc's words; null when containers start.</summary>
+    /// <summary>Returns runc's error message; null if containers can start.</summary>
     public static string? Problem(NodeConfig config)
     {
         var sysctls = config.Sysctls.ToDictionary(pair => pair.Key.Replace('/', '.'), pair => pair.Value);

@@ -4,8 +4,8 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>
-/// The kinds of config documents and the Talos minor release that brought each (the JSON schemas of Talos' tags,
-/// pkg/machinery/config/schemas). An older node refuses a newer kind, and with it the whole config.
+/// The config document kinds and the Talos minor version that introduced each (from the JSON schemas in pkg/machinery/config/schemas at
+/// Talos' tags). An older node rejects a whole config that contains a newer kind.
 /// </summary>
 internal static class DocumentKinds
 {

@@ -30,7 +30,8 @@ internal static partial class InstallTargets
     }
 
     /// <summary>
-    /// Talos takes CEL. Conditions on a disk's marks and symlinks are read, which is what configs hold; anything else takes the first disk.
+    /// Finds the first disk that matches a CEL selector. Only the usual conditions on serial, WWID, device path and symlinks are evaluated;
+    /// any other condition matches every disk.
     /// </summary>
     public static DiskHardware? ByExpression(string expression, NodeHardware hardware) =>
         hardware.Disks.FirstOrDefault(disk => MatchesMarks(expression, disk));
@@ -43,7 +44,7 @@ internal static partial class InstallTargets
         return MatchesMarks(expression, disk) && (!mentionsSystemDisk || isSystemDisk == wantsSystemDisk);
     }
 
-    /// <summary>Adds a disk that the expression finds, unless the machine has one.</summary>
+    /// <summary>Adds a disk that matches the expression, unless the machine already has a matching disk.</summary>
     public static NodeHardware Provide(NodeHardware hardware, string expression)
     {
         var terms = Equality().Matches(expression);

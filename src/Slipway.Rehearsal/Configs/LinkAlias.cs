@@ -5,13 +5,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>A name that a LinkAliasConfig gives to a NIC.</summary>
-/// <param name="Number">From 0: an alias that ends with <c>%d</c> numbers all NICs that it finds.</param>
+/// <param name="Number">The zero-based index among the matching NICs, which an alias that ends with <c>%d</c> numbers.</param>
 internal sealed record LinkAlias(List<NicSelector> Alternatives, int Number)
 {
-    /// <summary>What a machine needs so that the name exists.</summary>
+    /// <summary>The selector that a machine's NICs must satisfy for this name to exist.</summary>
     public NicSelector Needed => Number < Alternatives.Count ? Alternatives[Number] : Alternatives[0] with { Count = Number + 1 };
 
-    /// <summary>Null for a name that is no alias.</summary>
+    /// <summary>Finds the alias that defines a name; null if the name is not an alias.</summary>
     public static LinkAlias? Find(IEnumerable<YamlNode> aliases, string name)
     {
         var stem = name.TrimEnd("0123456789".ToCharArray());

@@ -3,7 +3,7 @@ namespace Slipway.Rehearsal.Configs;
 /// <summary>machine.files, which a node writes at every boot (Talos: v1alpha1_sequencer_tasks.go, WriteUserFiles).</summary>
 internal static class MachineFiles
 {
-    /// <returns>Why the boot fails, in Talos' words; null when every file can be written.</returns>
+    /// <returns>Talos' error message if the boot fails; null if every file can be written.</returns>
     public static string? Problem(NodeConfig config) =>
         config
             .Main.ItemsAt("machine", "files")

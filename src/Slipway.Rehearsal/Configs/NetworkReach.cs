@@ -5,13 +5,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>
-/// Whether anybody reaches a node with this config. Its first link alone has a cable, and DHCP works on it. Talos asks for DHCP by
-/// itself on links that nobody speaks of; from 1.12 on a single document about any link ends that for all of them
-/// (RunDefaultDHCPOperators in Talos pkg/machinery/config/container/container.go).
+/// Determines whether a node is reachable with a given config. Only its first link is connected, and DHCP works on that link. Talos runs
+/// DHCP on unconfigured links by default; from 1.12, a document for any link disables that default for all links (RunDefaultDHCPOperators
+/// in Talos pkg/machinery/config/container/container.go).
 /// </summary>
 internal static class NetworkReach
 {
-    /// <summary>Documents that end the implicit DHCP.</summary>
+    /// <summary>Document kinds that disable the default DHCP.</summary>
     private static readonly string[] s_ending =
     [
         "LinkConfig",
@@ -26,7 +26,7 @@ internal static class NetworkReach
         "DHCPv6Config",
     ];
 
-    /// <summary>Documents whose links may lie on top of the first, or be another name for it.</summary>
+    /// <summary>Document kinds whose link may be built on the first link or be an alias for it.</summary>
     private static readonly string[] s_onTop = ["VLANConfig", "BondConfig", "BridgeConfig", "LinkAliasConfig"];
 
     private const int TalosApi = 50000;
@@ -59,7 +59,9 @@ internal static class NetworkReach
             || old.Any(item => first.Contains(item.TextAt("interface")));
     }
 
-    /// <summary>By its name, by a selector that could mean it, or as what lies on top of it.</summary>
+    /// <summary>
+    /// True if an interface entry may refer to the first link: by name, by a device selector, or as a bond or bridge on top of it.
+    /// </summary>
     private static bool MayBe(YamlNode item, string[] names) =>
         names.Contains(item.TextAt("interface"))
         || item.At("deviceSelector") is not null

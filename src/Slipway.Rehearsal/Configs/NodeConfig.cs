@@ -11,7 +11,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>A machine config as a node understands it: what it acts on, read out of v1alpha1 or the newer documents.</summary>
+/// <summary>The machine config settings that a simulated node acts on, read from v1alpha1 or the newer documents.</summary>
 internal sealed class NodeConfig
 {
     private readonly YamlNode? _main;
@@ -24,7 +24,7 @@ internal sealed class NodeConfig
         _documents = [.. roots.Where(root => root.TextAt("kind") is not null)];
     }
 
-    /// <summary>As submitted, comments and all. Holds secrets.</summary>
+    /// <summary>The config as submitted, including comments. Contains secrets.</summary>
     public string Text { get; }
 
     /// <summary>The v1alpha1 document; null in a partial config.</summary>
@@ -32,10 +32,10 @@ internal sealed class NodeConfig
 
     public IReadOnlyList<YamlNode> Documents => _documents;
 
-    /// <summary>Whether a node can leave maintenance with it.</summary>
+    /// <summary>True if the config is complete enough for a node to leave maintenance mode.</summary>
     public bool IsComplete => _main is not null && MachineType is not null;
 
-    /// <summary><c>controlplane</c> or <c>worker</c>; Talos' old <c>init</c> counts as the former.</summary>
+    /// <summary><c>controlplane</c> or <c>worker</c>; the legacy type <c>init</c> counts as a control plane.</summary>
     public string? MachineType =>
         _main.TextAt("machine", "type") switch
         {
@@ -64,7 +64,7 @@ internal sealed class NodeConfig
 
     public PemPair? EtcdCa => Pair(_main.At("cluster", "etcd", "ca"));
 
-    /// <summary>From 1.14 on a worker carries it among the accepted ones only, for it issues nothing.</summary>
+    /// <summary>The Kubernetes CA. From Talos 1.14, a worker has it only in acceptedCAs, because workers issue no certificates.</summary>
     public PemPair? KubernetesCa =>
         Pair(_main.At("cluster", "ca"))
         ?? PlainPair(Document("KubeAPIServerCAConfig").At("issuingCA"))
@@ -74,7 +74,7 @@ internal sealed class NodeConfig
 
     public string? Endpoint => Document("KubeClusterConfig").TextAt("endpoint") ?? _main.TextAt("cluster", "controlPlane", "endpoint");
 
-    /// <summary>Null leaves it to Talos.</summary>
+    /// <summary>The kubelet image; null for Talos' default.</summary>
     public string? KubeletImage => Document("KubeletConfig").TextAt("image") ?? _main.TextAt("machine", "kubelet", "image");
 
     public string? Hostname => Document("HostnameConfig").TextAt("hostname") ?? _main.TextAt("machine", "network", "hostname");
@@ -120,7 +120,7 @@ internal sealed class NodeConfig
     public IReadOnlyList<string> ApiServerNames =>
         [.. _main.TextsAt("cluster", "apiServer", "certSANs"), .. Document("KubeAPIServerConfig").TextsAt("certSANs")];
 
-    /// <summary>The first range for pods; null leaves it to Talos.</summary>
+    /// <summary>The first pod range; null for Talos' default.</summary>
     public string? PodCidr =>
         Document("KubeNetworkConfig").TextsAt("podSubnets").Concat(_main.TextsAt("cluster", "network", "podSubnets")).FirstOrDefault();
 
@@ -130,7 +130,9 @@ internal sealed class NodeConfig
             .Concat(_main.TextsAt("cluster", "network", "serviceSubnets"))
             .FirstOrDefault();
 
-    /// <summary>Beside a KubeNodeConfig, Talos adds no taint of its own (controllers/k8s/node_taint_spec.go).</summary>
+    /// <summary>
+    /// True if control planes get no default taint. With a KubeNodeConfig, Talos adds no taint itself (controllers/k8s/node_taint_spec.go).
+    /// </summary>
     public bool AllowsSchedulingOnControlPlanes =>
         _main.FlagAt("cluster", "allowSchedulingOnControlPlanes") || DocumentsOf("KubeNodeConfig").Any();
 
@@ -162,14 +164,14 @@ internal sealed class NodeConfig
         }
     }
 
-    /// <summary>Null when it is off.</summary>
+    /// <summary>The KubePrism port; null when KubePrism is disabled.</summary>
     public int? KubePrismPort =>
         Document("KubePrismConfig") is { } document ? int.Parse(document.TextAt("port") ?? "7445", CultureInfo.InvariantCulture)
         : _main.FlagAt("machine", "features", "kubePrism", "enabled")
             ? int.Parse(_main.TextAt("machine", "features", "kubePrism", "port") ?? "7445", CultureInfo.InvariantCulture)
         : null;
 
-    /// <summary>kubelet's own default is none.</summary>
+    /// <summary>The kubelet's CPU manager policy, which defaults to "none".</summary>
     public string CpuManagerPolicy =>
         Document("KubeletConfig").TextAt("config", "cpuManagerPolicy")
         ?? _main.TextAt("machine", "kubelet", "extraConfig", "cpuManagerPolicy")
@@ -198,7 +200,9 @@ internal sealed class NodeConfig
             hardware
         );
 
-    /// <summary>Volumes of Talos' own that the config takes out of EPHEMERAL (Talos: PromotableSystemVolumeNames).</summary>
+    /// <summary>
+    /// The system volumes that the config moves out of EPHEMERAL into separate partitions (Talos: PromotableSystemVolumeNames).
+    /// </summary>
     public IEnumerable<string> OwnPartitions =>
         DocumentsOf("VolumeConfig")
             .Where(volume => volume.At("provisioning") is not null)
@@ -207,7 +211,7 @@ internal sealed class NodeConfig
 
     public static IReadOnlyList<string> PromotableVolumes { get; } = ["ETCD", "CRI", "KUBELET", "LOG"];
 
-    /// <summary>CPUs that kubelet keeps from pods with CPUs of their own.</summary>
+    /// <summary>The CPUs that the kubelet reserves for the system and never assigns exclusively to a pod.</summary>
     public CpuSet ReservedCpus =>
         CpuSet.TryParse(
             Document("KubeletConfig").TextAt("config", "reservedSystemCPUs")
@@ -224,7 +228,9 @@ internal sealed class NodeConfig
 
     public string? InstallImage => UnattendedInstall.TextAt("installer", "image") ?? Install.TextAt("image");
 
-    /// <summary>From Talos 1.14 on an install document without an image does not reboot by itself.</summary>
+    /// <summary>
+    /// True if the node reboots after the install. From Talos 1.14, an install document without an image does not reboot by default.
+    /// </summary>
     public bool InstallReboots =>
         UnattendedInstall is not { } document || (document.TextAt("reboot") is { } said ? said == "true" : InstallImage is not null);
 
@@ -255,13 +261,13 @@ internal sealed class NodeConfig
     public IEnumerable<YamlNode> DocumentsOf(string kind) => _documents.Where(document => document.TextAt("kind") == kind);
 
     /// <summary>
-    /// Which cluster a node with this config belongs to: the Talos CA and the join token decide whom it trusts and who
-    /// trusts it. Nodes with different keys never meet.
+    /// Identifies the cluster of a node with this config, from the Talos CA and the join token that establish trust. Nodes with different
+    /// keys never communicate.
     /// </summary>
     public string ClusterKey =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{MachineCa?.Certificate.Trim()}\n{ClusterToken}")))[..16];
 
-    /// <summary>Reads what was validated before.</summary>
+    /// <summary>Wraps a config that is already validated.</summary>
     public static NodeConfig Parse(string text, IReadOnlyList<YamlNode> roots) => new(text, roots);
 
     private static Dictionary<string, string> Merge(IReadOnlyDictionary<string, string> first, IReadOnlyDictionary<string, string> winner)
@@ -275,7 +281,7 @@ internal sealed class NodeConfig
         return merged;
     }
 
-    /// <summary>crt and key as base64 of PEM.</summary>
+    /// <summary>Reads the crt and key fields, which contain base64-encoded PEM.</summary>
     private static PemPair? Pair(YamlNode? node)
     {
         if (FromBase64(node.TextAt("crt")) is not { } certificate)

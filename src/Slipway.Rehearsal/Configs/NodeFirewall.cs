@@ -4,17 +4,20 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>Which new connections a node takes (Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go).</summary>
+/// <summary>
+/// Determines which new connections a node's firewall accepts (Talos:
+/// internal/app/machined/pkg/controllers/network/nftables_chain_config.go).
+/// </summary>
 internal static class NodeFirewall
 {
-    /// <summary>False when nobody at all gets in.</summary>
+    /// <summary>False if the port is blocked for every source.</summary>
     public static bool IsOpen(NodeConfig config, int port) =>
         !Blocks(config) || Rules(config, port).Any(rule => rule is YamlSequenceNode { Children.Count: > 0 });
 
     public static bool Admits(NodeConfig config, IPAddress source, int port)
     {
         var rules = Rules(config, port).ToList();
-        // Where the default is to accept, a rule closes its ports to everybody else.
+        // When the default action is accept, a rule blocks its ports for all sources that it does not list.
         return Blocks(config) ? rules.Exists(Matches) : rules.TrueForAll(Matches);
 
         bool Matches(YamlNode? rule) =>

@@ -10,7 +10,7 @@ internal static class PodRequirements
 {
     private const string Volumes = "/var/mnt/";
 
-    /// <summary>Kubelet's reason and message; null when the pod has all that it names.</summary>
+    /// <summary>Returns the kubelet's reason and message for a pod that cannot start; null if all its requirements are met.</summary>
     public static (string Reason, string? Message)? Problem(NodeConfig config, NodeHardware hardware, JsonNode pod)
     {
         var kubelet = config.Document("KubeletConfig").At("config") ?? config.Main.At("machine", "kubelet", "extraConfig");
@@ -22,7 +22,7 @@ internal static class PodRequirements
             return ("SMTAlignmentError", "the number of CPUs is no multiple of those of a core");
         }
 
-        // Kubelet sees /var/mnt read-only, so it makes no folder there either.
+        // The kubelet mounts /var/mnt read-only, so even DirectoryOrCreate cannot create a folder there.
         var mounted = config
             .UserVolumes(hardware)
             .Where(volume => volume.Disk is not null)

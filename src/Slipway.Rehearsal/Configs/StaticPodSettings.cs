@@ -3,10 +3,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>Machine config settings for Kubernetes' control plane pods, and the values that those are known to reject.</summary>
+/// <summary>Reads the machine config settings of the control plane pods, and detects values that those pods are known to reject.</summary>
 internal static class StaticPodSettings
 {
-    /// <summary>The component's field of v1alpha1, then the documents that are rendered into its pod or its config files.</summary>
+    /// <summary>For each pod: its v1alpha1 field, and the document kinds that are rendered into the pod or its config files.</summary>
     private static readonly (string Pod, string Field, string[] Kinds)[] s_parts =
     [
         (
@@ -40,18 +40,18 @@ internal static class StaticPodSettings
             )
         );
 
-    /// <summary>Null where the config leaves it to Talos.</summary>
+    /// <summary>Returns the pod's image; null for Talos' default.</summary>
     public static string? Image(string pod, NodeConfig config)
     {
         var part = s_parts.First(part => part.Pod == pod);
         return config.Document(part.Kinds[0]).TextAt("image") ?? config.Main.TextAt("cluster", part.Field, "image");
     }
 
-    /// <summary>By an image's tag.</summary>
+    /// <summary>Parses the version from an image's tag.</summary>
     public static ReleaseVersion? VersionOf(string? image) =>
         image?.Split('@')[0] is { } name && ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) ? version : null;
 
-    /// <summary>Null for settings that the component starts with, as far as a rehearsal knows.</summary>
+    /// <summary>Returns the error that prevents the component from starting; null if the rehearsal knows of none.</summary>
     public static string? Problem(string pod, NodeConfig config)
     {
         var part = s_parts.First(part => part.Pod == pod);
@@ -79,8 +79,8 @@ internal static class StaticPodSettings
 }
 
 /// <summary>
-/// Feature gates that Kubernetes 1.34 knows (its test/compatibility_lifecycle/reference/versioned_feature_list.yaml): its components end
-/// at once when they are given another. Of other versions a rehearsal knows no list, and believes every name.
+/// The feature gates of Kubernetes 1.34 (test/compatibility_lifecycle/reference/versioned_feature_list.yaml), whose components exit on an
+/// unknown gate. For other versions, the rehearsal has no list and accepts every name.
 /// </summary>
 internal static class FeatureGates
 {

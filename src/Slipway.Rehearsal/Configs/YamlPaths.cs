@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>Short ways through YAML nodes; an absent step gives null and never throws.</summary>
+/// <summary>Helpers for navigating YAML nodes. A missing key returns null instead of throwing.</summary>
 internal static class YamlPaths
 {
     public static YamlNode? At(this YamlNode? node, params ReadOnlySpan<string> path)
@@ -38,7 +38,7 @@ internal static class YamlPaths
     public static IEnumerable<string> Keys(this YamlNode? node) =>
         node is YamlMappingNode map ? map.Children.Keys.OfType<YamlScalarNode>().Select(key => key.Value ?? "") : [];
 
-    /// <summary>Text that two nodes share exactly when they mean the same: key order, style and empty values do not count.</summary>
+    /// <summary>Returns a canonical text for comparing nodes, which ignores key order, style and empty values.</summary>
     public static string Canonical(YamlNode? node, Func<string, bool>? skip = null, string path = "") =>
         node switch
         {

@@ -7,18 +7,18 @@ namespace Slipway.Rehearsal;
 
 public enum CrashStage
 {
-    /// <summary>The effect is written down as intended and has not begun.</summary>
+    /// <summary>The effect is journaled as intended but has not started.</summary>
     Intended,
 
-    /// <summary>The effect is done, and nothing says so yet.</summary>
+    /// <summary>The effect is complete but not yet journaled as done.</summary>
     Effected,
 }
 
-/// <summary>Where in a run the process is to die: <c>intended:3</c>, <c>effected:3</c>.</summary>
+/// <summary>The point in a run at which the process crashes, such as <c>intended:3</c> or <c>effected:3</c>.</summary>
 /// <param name="Effect">Number of the effect in the run, from 1.</param>
 public sealed record CrashPoint(CrashStage Stage, int Effect)
 {
-    /// <summary>The environment variable that the rehearsal reads it from.</summary>
+    /// <summary>The environment variable that sets the crash point.</summary>
     public const string Variable = "SLIPWAY_REHEARSE_DEATH";
 
     public static CrashPoint Parse(string text)
@@ -36,7 +36,9 @@ public sealed record CrashPoint(CrashStage Stage, int Effect)
             };
     }
 
-    /// <summary>Makes the process die where the variable says; without it the journal stays as it is.</summary>
+    /// <summary>
+    /// Wraps the journal to crash at the point in the environment variable. Returns the journal unchanged if the variable is unset.
+    /// </summary>
     public static IJournal Watch(IJournal journal) =>
         Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } text ? new CrashingJournal(journal, Parse(text)) : journal;
 
@@ -44,8 +46,8 @@ public sealed record CrashPoint(CrashStage Stage, int Effect)
 }
 
 /// <summary>
-/// A journal that kills its own process, as <c>kill -9</c> would, at one point of a run. No handler runs and nothing is
-/// flushed: what the next run finds is what a power cut leaves.
+/// A journal that kills its own process at one point of a run, like <c>kill -9</c>. No handler runs and nothing is flushed, so the next run
+/// finds the same state as after a power failure.
 /// </summary>
 public sealed class CrashingJournal(IJournal journal, CrashPoint crash) : IJournal
 {
@@ -76,7 +78,7 @@ public sealed class CrashingJournal(IJournal journal, CrashPoint crash) : IJourn
         {
             using var self = Process.GetCurrentProcess();
             self.Kill();
-            // The signal is on its way; nothing more of this run may happen.
+            // Block until the signal arrives, so that the run does nothing more.
             Thread.Sleep(Timeout.Infinite);
         }
     }

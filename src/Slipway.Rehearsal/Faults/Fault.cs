@@ -1,40 +1,41 @@
 namespace Slipway.Rehearsal;
 
-/// <summary>A fault on order. <see cref="FaultText.Parse"/> reads the short form of the command line.</summary>
+/// <summary>A fault to inject. <see cref="FaultText.Parse"/> parses its command-line form.</summary>
 public sealed record Fault
 {
     public required FaultKind Kind { get; init; }
 
-    /// <summary>The node's name; null for every node, or where no node is meant (<see cref="FaultKind.ApiAway"/>).</summary>
+    /// <summary>The node's name; null for all nodes, or for a fault that targets no node (<see cref="FaultKind.ApiAway"/>).</summary>
     public string? Node { get; init; }
 
-    /// <summary>For the cuts: the method's name without its service, such as <c>ApplyConfiguration</c>; null for any.</summary>
+    /// <summary>For connection cuts: the method name without its service, such as <c>ApplyConfiguration</c>; null for any method.</summary>
     public string? Method { get; init; }
 
-    /// <summary>For the cuts: how many calls are let through first, on each node: later phases of a run are struck that way.</summary>
+    /// <summary>For connection cuts: the number of calls that succeed first on each node, which targets later phases of a run.</summary>
     public int Skip { get; init; }
 
     /// <summary>
-    /// For the cuts: how many calls are struck, on each node. For <see cref="FaultKind.InstallFails"/>: how many installs.
+    /// For connection cuts: the number of calls to cut on each node. For <see cref="FaultKind.InstallFails"/>: the number of failed
+    /// installs.
     /// </summary>
     public int Times { get; init; } = 1;
 
-    /// <summary>For <see cref="FaultKind.Slow"/>.</summary>
+    /// <summary>For <see cref="FaultKind.Slow"/>: the slowdown factor.</summary>
     public double Factor { get; init; } = 1;
 
-    /// <summary>For <see cref="FaultKind.ApiAway"/>: virtual time that the API is away.</summary>
+    /// <summary>For <see cref="FaultKind.ApiAway"/>: the duration of the outage, in virtual time.</summary>
     public TimeSpan Away { get; init; }
 
     /// <summary>
-    /// For <see cref="FaultKind.ApiAway"/>: virtual time between the API's first appearance (or the phase's beginning, if that is later)
-    /// and its going away.
+    /// For <see cref="FaultKind.ApiAway"/>: the virtual time until the outage, counted from the start of the API or of the phase, whichever
+    /// is later.
     /// </summary>
     public TimeSpan After { get; init; }
 
     /// <summary>For <see cref="FaultKind.File"/>: absolute path on the node.</summary>
     public string? Path { get; init; }
 
-    /// <summary>For <see cref="FaultKind.File"/>: null takes the file away.</summary>
+    /// <summary>For <see cref="FaultKind.File"/>: the file's content, or null to remove the file.</summary>
     public string? Content { get; init; }
 
     /// <summary>For <see cref="FaultKind.Misconfiguration"/>.</summary>
@@ -43,35 +44,35 @@ public sealed record Fault
     /// <summary>For <see cref="FaultKind.Lie"/>.</summary>
     public Lie? Lie { get; init; }
 
-    /// <summary>The phase of the run, by its id, as which begins the fault strikes; null when it lies in wait from the start.</summary>
+    /// <summary>The ID of the phase whose start activates the fault; null if the fault is active from the beginning.</summary>
     public string? Phase { get; init; }
 
-    /// <summary>Whether the fault is meant for the node of this name.</summary>
+    /// <summary>True if this fault has the given kind and applies to the named node.</summary>
     internal bool Strikes(FaultKind kind, string node) => Kind == kind && (Node is null || Node == node);
 }
 
-/// <summary>How a node that somebody else has taken over harms whoever asks it.</summary>
+/// <summary>The ways in which a compromised node attacks its clients.</summary>
 public enum Lie
 {
-    /// <summary>Sentences, files and errors hold codes that a terminal obeys.</summary>
+    /// <summary>Messages, files and errors contain terminal escape codes.</summary>
     EscapeCodes,
 
-    /// <summary>The same in every text, names and versions among them.</summary>
+    /// <summary>Every string contains terminal escape codes, including names and versions.</summary>
     EscapeCodesEverywhere,
 
     /// <summary>Streamed responses never end.</summary>
     EndlessAnswers,
 
-    /// <summary>Calls are taken and not answered.</summary>
+    /// <summary>Calls are accepted but never answered.</summary>
     Silence,
 
-    /// <summary>Configs are refused, and the refusal quotes them.</summary>
+    /// <summary>Configs are rejected with an error that quotes them.</summary>
     QuotedConfigs,
 }
 
 /// <summary>
-/// The faults on order, and which of them lie in wait: those that wait for a phase strike from its beginning on. Every call to every
-/// node asks for them, so they are one array, which is exchanged when a phase begins.
+/// Tracks which injected faults are active. A fault with a phase becomes active when that phase begins. Every call to a node reads the
+/// active faults, so they are kept in one array that is replaced at each phase.
 /// </summary>
 internal sealed class FaultsState(IReadOnlyList<Fault> faults)
 {
@@ -83,7 +84,7 @@ internal sealed class FaultsState(IReadOnlyList<Fault> faults)
 
     public Fault? On(FaultKind kind, string node) => Array.Find(_armed, fault => fault.Strikes(kind, node));
 
-    /// <returns>The faults that this arms; nothing when the phase has begun before.</returns>
+    /// <returns>The faults that the phase activates; empty if the phase has already begun.</returns>
     public IReadOnlyList<Fault> Begin(string phase)
     {
         lock (_gate)

@@ -6,45 +6,49 @@ public enum FaultKind
     /// <summary>The connection is cut before a call has any effect.</summary>
     CutBefore,
 
-    /// <summary>The connection is cut after a call had its effect; the caller cannot know.</summary>
+    /// <summary>The connection is cut after a call took effect, so the caller does not learn the outcome.</summary>
     CutAfter,
 
-    /// <summary>The node goes down for its first reboot, or loses its power as a phase begins, and stays away.</summary>
+    /// <summary>The node goes down at its first reboot, or loses power when a phase begins, and never comes back.</summary>
     NeverBack,
 
     /// <summary>Everything that the node does takes longer by a factor.</summary>
     Slow,
 
-    /// <summary>The node shows certificates of another CA.</summary>
+    /// <summary>The node presents certificates from another CA.</summary>
     WrongCertificate,
 
-    /// <summary>The install fails for want of space, and so does a config applied to an installed node.</summary>
+    /// <summary>Installs fail for lack of disk space, and so does applying a config to an installed node.</summary>
     DiskFull,
 
-    /// <summary>The node's first installs fail, as when the disk is busy; the next one goes well.</summary>
+    /// <summary>The node's first installs fail, as if the disk were busy; the next install succeeds.</summary>
     InstallFails,
 
-    /// <summary>The machine says another SMBIOS UUID than the one on its label: from a phase on, as if it had been swapped.</summary>
+    /// <summary>
+    /// The machine reports an unexpected SMBIOS UUID. With a phase, this simulates a machine that is swapped during the run.
+    /// </summary>
     WrongUuid,
 
-    /// <summary>The blank machine has made a new key since its fingerprint was written down, as Talos does when its clock is set.</summary>
+    /// <summary>
+    /// The blank machine has generated a new key since its fingerprint was recorded, as Talos does when its clock is set.
+    /// </summary>
     NewKey,
 
-    /// <summary>The Kubernetes API goes away for a time.</summary>
+    /// <summary>The Kubernetes API is temporarily unavailable.</summary>
     ApiAway,
 
-    /// <summary>A file of the node has another content, or is not there.</summary>
+    /// <summary>A file on the node has different content or is missing.</summary>
     File,
 
-    /// <summary>Something that only a checkup finds.</summary>
+    /// <summary>A problem that only a health check detects.</summary>
     Misconfiguration,
 
-    /// <summary>A change of the network's config cuts the node off as long as it is in force.</summary>
+    /// <summary>A change to the network config makes the node unreachable while that change is active.</summary>
     NetworkCutsOff,
 
     /// <summary>The node's policies drop packets to its Talos API as soon as they are enforced.</summary>
     PoliciesCutOff,
 
-    /// <summary>Somebody else has taken the node over, and answers as he likes.</summary>
+    /// <summary>The node is compromised and sends malicious responses.</summary>
     Lie,
 }

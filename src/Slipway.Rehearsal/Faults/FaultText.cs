@@ -5,18 +5,16 @@ using System.Text.RegularExpressions;
 namespace Slipway.Rehearsal;
 
 /// <summary>
-/// The short form of faults: <c>cut-before:METHOD@NODE[+K][xN]</c>, <c>cut-after:METHOD@NODE[+K][xN]</c>, <c>never-back:NODE</c>,
+/// Parses the short form of faults: <c>cut-before:METHOD@NODE[+K][xN]</c>, <c>cut-after:METHOD@NODE[+K][xN]</c>, <c>never-back:NODE</c>,
 /// <c>slow:NODE:FACTOR</c>, <c>wrong-cert:NODE</c>, <c>disk-full:NODE</c>, <c>wrong-uuid:NODE</c>, <c>api-away:120s[@30s]</c>,
 /// <c>install-fails:NODE:TIMES</c>, <c>new-key:NODE</c>, <c>network-cuts-off:NODE</c>, <c>policies-cut-off:NODE</c>,
-/// <c>file:PATH[=TEXT]@NODE</c>,
-/// <c>misconfig:NAME@NODE</c>,
-/// <c>lie:LIE@NODE</c>.
-/// METHOD and NODE may be <c>*</c>; K calls are let through before N are cut. With <c>!PHASE</c> at its end, such as
-/// <c>never-back:w1!cilium</c>, a fault strikes when that phase of the run begins.
+/// <c>file:PATH[=TEXT]@NODE</c>, <c>misconfig:NAME@NODE</c>, <c>lie:LIE@NODE</c>. METHOD and NODE may be <c>*</c>. The first K calls
+/// succeed, and the next N are cut. A <c>!PHASE</c> suffix, as in <c>never-back:w1!cilium</c>, delays the fault until that phase of the run
+/// begins.
 /// </summary>
 public static partial class FaultText
 {
-    /// <summary>For help texts and errors.</summary>
+    /// <summary>The supported forms, for help texts and error messages.</summary>
     public const string Forms =
         "cut-before:METHOD@NODE[+K][xN], cut-after:METHOD@NODE[+K][xN], never-back:NODE, slow:NODE:FACTOR, wrong-cert:NODE, "
         + "disk-full:NODE, wrong-uuid:NODE, api-away:TIME[@TIME], "
@@ -28,7 +26,7 @@ public static partial class FaultText
 
     private static readonly SortedDictionary<string, Lie> s_lies = Names<Lie>();
 
-    /// <exception cref="FormatException">The text is none of the forms; the message says what was expected.</exception>
+    /// <exception cref="FormatException">The text matches none of the forms; the message says what was expected.</exception>
     public static Fault Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -39,7 +37,7 @@ public static partial class FaultText
             return Always(text[..mark]) with { Phase = phase };
         }
 
-        // The text of a file may hold any sign.
+        // A file's content may contain any character, including '!'.
         return mark < 0 || text.StartsWith("file:", StringComparison.Ordinal)
             ? Always(text)
             : throw Wrong(text, "the id of a phase after the !, such as etcd or cilium");

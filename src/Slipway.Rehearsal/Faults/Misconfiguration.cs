@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal;
 
-/// <summary>Something that is wrong with a machine but keeps it from nothing: <c>slipway doctor</c> is there to find it.</summary>
+/// <summary>Problems to simulate on a machine, such as those that <c>slipway doctor</c> detects.</summary>
 public enum Misconfiguration
 {
     /// <summary>Every link stays at MTU 1500, whatever the config says.</summary>
@@ -9,19 +9,19 @@ public enum Misconfiguration
     /// <summary>The first link came up at 100 Mbit/s.</summary>
     SlowLink,
 
-    /// <summary>Packets are damaged on the way and overrun the ring.</summary>
+    /// <summary>Packets are corrupted in transit and overrun the NIC's ring buffer.</summary>
     LinkErrors,
 
-    /// <summary>The NICs are of a kind whose driver knows no fragments.</summary>
+    /// <summary>The NICs use a driver without support for XDP fragments.</summary>
     OldDriver,
 
-    /// <summary>The NIC takes none of EthernetConfig's rings, channels and features.</summary>
+    /// <summary>The NIC rejects all ring, channel and feature settings of EthernetConfig.</summary>
     StubbornNic,
 
     /// <summary>The NIC has one queue.</summary>
     SingleQueue,
 
-    /// <summary>The clock is five seconds off its server's.</summary>
+    /// <summary>The clock differs from its time server by five seconds.</summary>
     ClockOff,
 
     /// <summary>The clock is two hours behind, and no time server corrects it.</summary>
@@ -30,7 +30,7 @@ public enum Misconfiguration
     /// <summary>The default NTP server is blocked, so the clock is not synchronized until the config names another server.</summary>
     TimeUnsynced,
 
-    /// <summary>Talos sits on another disk than the one that it was installed on.</summary>
+    /// <summary>Talos runs from a different disk than the one it was installed on.</summary>
     OtherDisk,
 
     /// <summary>The kubelet runs and is not healthy.</summary>
@@ -42,40 +42,42 @@ public enum Misconfiguration
     /// <summary>A CPU without SHA instructions and with few threads.</summary>
     WeakCpu,
 
-    /// <summary>KubePrism finds no API server that answers.</summary>
+    /// <summary>KubePrism cannot reach any API server.</summary>
     KubePrismSick,
 
-    /// <summary>Somebody took the config's labels off the node in Kubernetes.</summary>
+    /// <summary>The config's labels were removed from the Kubernetes Node.</summary>
     LabelsGone,
 
-    /// <summary>The node's API server starts with the settings that it was installed with, and with no others.</summary>
+    /// <summary>The node's API server fails to start if its settings change after the install.</summary>
     ApiServerRefusesChanges,
 
-    /// <summary>A validator runs on the node. It leads every five minutes of the first half hour, and lags after a reboot.</summary>
+    /// <summary>
+    /// A validator runs on the node. It has leader slots every five minutes for the first half hour, and lags after a reboot.
+    /// </summary>
     ValidatorLeads,
 
-    /// <summary>A validator runs on the node, and its RPC does not answer.</summary>
+    /// <summary>A validator runs on the node, but its RPC does not respond.</summary>
     ValidatorSilent,
 
-    /// <summary>An image that the node is upgraded to does not boot, and the node boots its former one again.</summary>
+    /// <summary>The image of an upgrade does not boot, and the node falls back to its previous image.</summary>
     NewImageDoesNotBoot,
 
-    /// <summary>An image that the node is upgraded to has none of the extensions that it should have.</summary>
+    /// <summary>The image of an upgrade lacks all of its expected extensions.</summary>
     ExtensionsDropped,
 
-    /// <summary>The node's registry has no image of Kubernetes beyond those that the node was installed with.</summary>
+    /// <summary>The node's registry has only the Kubernetes images that the node was installed with.</summary>
     NoKubernetesImage,
 
     /// <summary>Talos' firewall was not set up, whatever the config says.</summary>
     NoFirewall,
 
-    /// <summary>The Cilium agent is ready, and no policy holds on the node yet.</summary>
+    /// <summary>The Cilium agent is ready, but does not enforce any policy on the node yet.</summary>
     PoliciesLate,
 
-    /// <summary>The Cilium agent counts violations, whatever the release's values say.</summary>
+    /// <summary>The Cilium agent runs in audit mode, regardless of the Helm release's values.</summary>
     PoliciesInAudit,
 
-    /// <summary>The NIC's queues are not those of the bandwidth manager, whatever the agent says.</summary>
+    /// <summary>The NIC lacks the bandwidth manager's fq qdiscs, although the agent reports the bandwidth manager as enabled.</summary>
     NoFairQueue,
 
     /// <summary>Another program holds the NIC's XDP hook, so the packet filter sits behind it.</summary>
@@ -96,46 +98,48 @@ public enum Misconfiguration
     /// <summary>The kubelet exits at each start.</summary>
     KubeletExits,
 
-    /// <summary>etcd runs and has its quorum, and answers no question about its members or its status in time.</summary>
+    /// <summary>etcd runs and has quorum, but member and status requests time out.</summary>
     SlowEtcd,
 
-    /// <summary>The node says that etcd exits at each start, and its etcd answers no question.</summary>
+    /// <summary>The node reports that etcd exits at each start, and its etcd does not respond.</summary>
     EtcdExits,
 
-    /// <summary>The registry of the installer does not answer.</summary>
+    /// <summary>The installer's registry is unreachable.</summary>
     RegistryAway,
 
-    /// <summary>The registry of the kubelet's image does not answer.</summary>
+    /// <summary>The registry of the kubelet's image is unreachable.</summary>
     KubeletRegistryAway,
 
     /// <summary>All disks but the first have an MBR table with a partition.</summary>
     MbrDataDisks,
 
-    /// <summary>containerd makes no sandbox for the static pods, and only the kubelet's log says so.</summary>
+    /// <summary>containerd fails to create sandboxes for the static pods, which only the kubelet's log reports.</summary>
     SandboxFails,
 
-    /// <summary>The validator freezes when it first is the holder, and stays so until its pod ends.</summary>
+    /// <summary>The validator freezes when it first holds the staked identity, and stays frozen until its pod ends.</summary>
     HolderHangs,
 
-    /// <summary>The validator lacks a block of its own when it first is the holder, and stands until it lets go.</summary>
+    /// <summary>
+    /// The validator lacks one of its own blocks when it first holds the staked identity, and stalls until it releases the identity.
+    /// </summary>
     HolderStands,
 
-    /// <summary>The Solana cluster makes no more blocks. A validator with --wait-for-supermajority waits after its start.</summary>
+    /// <summary>The Solana cluster stops producing blocks. A validator with --wait-for-supermajority waits after it starts.</summary>
     ChainHalts,
 
-    /// <summary>The Solana cluster goes on after <see cref="ChainHalts"/>.</summary>
+    /// <summary>The Solana cluster resumes after <see cref="ChainHalts"/>.</summary>
     ChainResumes,
 
     /// <summary>The first installer fails after partitioning. It leaves META, the config on STATE, and an empty EFI partition.</summary>
     InstallerStopsHalfway,
 
-    /// <summary>As <see cref="InstallerStopsHalfway"/>, but before Talos has made STATE, so no config is saved.</summary>
+    /// <summary>Like <see cref="InstallerStopsHalfway"/>, but fails before Talos creates STATE, so no config is saved.</summary>
     InstallerStopsBeforeState,
 
-    /// <summary>The boot medium is an ISO in the place of iPXE, so Talos halts when it finds META on a disk.</summary>
+    /// <summary>The boot medium is an ISO instead of iPXE, so Talos halts when it finds META on a disk.</summary>
     BootsFromIso,
 
-    /// <summary>The kernel lacks efibc, so after a kexec Talos goes on naming the entry that the firmware booted.</summary>
+    /// <summary>The kernel lacks efibc, so after a kexec Talos still reports the entry that the firmware booted.</summary>
     StaleBootEntry,
 
     /// <summary>The machine loses its power for a minute while its first upgrade is written.</summary>

@@ -8,9 +8,9 @@ using Slipway.Rehearsal.Resources;
 namespace Slipway.Rehearsal.Files;
 
 /// <summary>
-/// Files that the filter's agent writes on a node whose image has the extension: a made-up traffic of 1,000 packets a second since the
-/// boot (unless a real agent runs there). Once the stake table lists the node, one in a hundred comes from an unknown sender and exceeds a
-/// limit. No packet is looked at. The node loses no packets, so a guard never arms.
+/// Simulates the files that the XDP agent writes on a node whose image has the extension, unless a real agent runs there. They report
+/// synthetic traffic of 1,000 packets per second since boot. Once the stake table lists the node, 1% comes from an unknown sender and
+/// exceeds a rate limit. The node loses no packets, so guard mode never arms.
 /// </summary>
 internal static class FilterFiles
 {
@@ -35,11 +35,13 @@ internal static class FilterFiles
         files[PortLimits.File] = Tables(node, now, agent).ToJsonString() + "\n";
     }
 
-    /// <summary>A list and a remote RPC always answer. On the node's loopback only its validator listens.</summary>
+    /// <summary>True if the stake source responds. A list or a remote RPC always does; a loopback RPC needs the node's validator.</summary>
     private static bool Answers(RehearsedNode node, JsonNode source) =>
         !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc) || !rpc.IsLoopback || node.HasValidator;
 
-    /// <summary>An RPC knows a node only from gossip, which takes a running validator.</summary>
+    /// <summary>
+    /// True if the stake source lists the node. An RPC learns of nodes only through gossip, which requires a running validator.
+    /// </summary>
     private static bool ListsNode(RehearsedNode node, SimulatedAgent agent, JsonNode source) =>
         source["rpc"] is null
             ? KubeletAddress
@@ -95,7 +97,7 @@ internal static class FilterFiles
         return status;
     }
 
-    /// <summary>Those that the configuration names, by themselves or by their bond; all NICs where it names none.</summary>
+    /// <summary>Lists the NICs that the configuration names directly or through their bond, or all NICs if it names none.</summary>
     private static IEnumerable<JsonObject> Interfaces(RehearsedNode node, JsonObject config, long seconds)
     {
         var named = (config["interfaces"] as JsonArray ?? []).OfType<JsonObject>().ToList();
@@ -141,7 +143,9 @@ internal static class FilterFiles
         }
     }
 
-    /// <summary>As the agent's AttachPlanner and LinkChainer decide. No rehearsed validator loads an XDP program.</summary>
+    /// <summary>
+    /// Chooses the attach mode as the agent's AttachPlanner and LinkChainer do. Rehearsed validators never load an XDP program.
+    /// </summary>
     private static (string Attach, string Owner, string Why) Attachment(string slot, string owner) =>
         (slot, owner) switch
         {

@@ -7,15 +7,15 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Files;
 
 /// <summary>
-/// The files of a rehearsed node that somebody may ask for: what its config, its image and its hardware make of them. Made when
-/// asked for, since nobody looks at most nodes of a large rehearsal.
+/// The file system of a rehearsed node, derived from its config, image and hardware. Files are generated on demand, because most nodes of a
+/// large rehearsal are never inspected.
 /// </summary>
 internal static class NodeTree
 {
     private static readonly string[] s_emptyFolders = ["/opt", "/sys/fs/bpf", "/sys/fs/cgroup", "/system", "/usr"];
 
-    /// <summary>Content by absolute path.</summary>
-    /// <param name="wanted">The file or folder that is asked for. The many files of /sys are left out where it lies in /proc.</param>
+    /// <summary>Returns the file contents by absolute path.</summary>
+    /// <param name="wanted">The requested file or folder. For a path in /proc, the many files of /sys are skipped.</param>
     public static Dictionary<string, string> Render(RehearsedNode node, string wanted)
     {
         var files = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -49,7 +49,7 @@ internal static class NodeTree
         return files;
     }
 
-    /// <summary>A file, or a folder and all below it, each folder before its entries; empty when there is no such path.</summary>
+    /// <summary>Lists a file, or a folder recursively with each folder before its entries; empty if the path does not exist.</summary>
     /// <returns>The content is null for a folder.</returns>
     public static IReadOnlyList<(string Path, string? Content)> Walk(RehearsedNode node, string root)
     {
@@ -71,7 +71,7 @@ internal static class NodeTree
         return [.. found.Select(entry => (entry.Key, entry.Value))];
     }
 
-    /// <summary>/etc and /var: what Talos writes from its config.</summary>
+    /// <summary>Adds the files in /etc and /var that Talos writes from its config.</summary>
     private static void AddConfigFiles(RehearsedNode node, Dictionary<string, string> files)
     {
         files["/etc/hostname"] = node.Hostname + "\n";
@@ -117,7 +117,9 @@ internal static class NodeTree
         }
     }
 
-    /// <summary>A component that refuses its settings says why only in its log. kubelet reports just the exit code.</summary>
+    /// <summary>
+    /// Adds the logs of components that reject their settings. Only the log has the reason; the kubelet reports just the exit code.
+    /// </summary>
     private static void AddControlPlaneLogs(RehearsedNode node, Dictionary<string, string> files)
     {
         foreach (var pod in node.StaticPods.Where(pod => pod.Problem is not null))
@@ -127,7 +129,7 @@ internal static class NodeTree
         }
     }
 
-    /// <summary>The log of a Cilium agent that started well, where kubelet keeps it.</summary>
+    /// <summary>Adds the log of a successfully started Cilium agent, at the path where the kubelet stores it.</summary>
     private static void AddAgentLog(RehearsedNode node, Dictionary<string, string> files)
     {
         if (node.Active is not null)

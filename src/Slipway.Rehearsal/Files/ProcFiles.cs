@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Files;
 
-/// <summary>/proc: what the kernel was told, and what it says of itself.</summary>
+/// <summary>Simulates /proc: the kernel's parameters and status.</summary>
 internal static class ProcFiles
 {
     /// <summary>Linux defaults, unless Talos or a config overrides them.</summary>
@@ -56,7 +56,9 @@ internal static class ProcFiles
         files["/proc/mounts"] = Mounts(node);
     }
 
-    /// <summary>Talos moves to a newer long-term kernel with some of its lines.</summary>
+    /// <summary>
+    /// Returns the kernel release of the node's Talos version. Some Talos minor versions move to a newer long-term kernel.
+    /// </summary>
     public static string Kernel(RehearsedNode node) =>
         node.Traits.Version.Minor switch
         {

@@ -7,7 +7,7 @@ using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Files;
 
-/// <summary>/sys: devices as the hardware has them and as image and config set them.</summary>
+/// <summary>Simulates /sys: the machine's devices, with the settings from its image and config.</summary>
 internal static class SysFiles
 {
     public static void Add(RehearsedNode node, IDictionary<string, string> files)
@@ -51,9 +51,9 @@ internal static class SysFiles
     }
 
     /// <summary>
-    /// mlx5 spreads its vectors' CPUs over the queues whenever their number changes (mlx5e_set_default_xps_cpumasks). Talos writes
-    /// channels and /sys in no order, so the driver may have the last word; here it always has. With a single queue in the hardware,
-    /// reading the mask fails, and Talos answers with no bytes and no error (pkg/chunker/stream).
+    /// Simulates mlx5 resetting the XPS masks whenever the queue count changes (mlx5e_set_default_xps_cpumasks). Talos applies channels and
+    /// /sys settings in no fixed order, so the driver may overwrite the masks; here it always does. On a single-queue NIC, reading the mask
+    /// fails, and Talos returns no bytes and no error (pkg/chunker/stream).
     /// </summary>
     private static void OverwriteXps(RehearsedNode node, LinkHardware link, IDictionary<string, string> files)
     {
@@ -117,7 +117,7 @@ internal static class SysFiles
         files["/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages"] = $"{pages.Gigantic}\n";
     }
 
-    /// <summary>The pages that the kernel's command line sets aside.</summary>
+    /// <summary>Returns the huge pages that the kernel command line reserves.</summary>
     public static HugePagesSpec HugePagesOf(RehearsedNode node)
     {
         var counts = new Dictionary<string, int> { ["2M"] = 0, ["1G"] = 0 };
@@ -171,7 +171,7 @@ internal static class SysFiles
             .LastOrDefault(argument => argument.StartsWith(name + "=", StringComparison.Ordinal))
             ?[(name.Length + 1)..];
 
-    /// <summary>The argument may begin with flags, of which the kernel's list knows nothing.</summary>
+    /// <summary>Extracts the CPU list from the isolcpus argument, without the leading flags that /sys does not show.</summary>
     private static string IsolatedBy(string? argument) =>
         string.Join(',', (argument ?? "").Split(',').Where(part => part.Length > 0 && char.IsAsciiDigit(part[0])));
 }

@@ -5,7 +5,9 @@ namespace Slipway.Rehearsal.Files;
 /// <summary>The kernel arguments and sysctls that each Talos release sets by itself.</summary>
 internal static class TalosKernel
 {
-    /// <summary>With the minor releases that have them (Talos: pkg/machinery/kernel, DefaultArgs).</summary>
+    /// <summary>
+    /// The default kernel arguments, with the range of minor versions that set each (Talos: pkg/machinery/kernel, DefaultArgs).
+    /// </summary>
     private static readonly (string Argument, int Since, int Until)[] s_allArguments =
     [
         ("talos.platform=metal", 0, int.MaxValue),
@@ -24,7 +26,10 @@ internal static class TalosKernel
         ("proc_mem.force_override=never", 13, int.MaxValue),
     ];
 
-    /// <summary>Talos' value, the kernel's, and the first release that sets it (pkg/kernel/kspp; kernel_param_defaults.go).</summary>
+    /// <summary>
+    /// Each sysctl with Talos' value, the kernel's default and the first minor version that sets it (pkg/kernel/kspp;
+    /// kernel_param_defaults.go).
+    /// </summary>
     private static readonly (string Key, string Value, string Default, int Since)[] s_allSysctls =
     [
         ("dev.tty.ldisc_autoload", "0", "1", 12),

@@ -1,6 +1,8 @@
 namespace Slipway.Rehearsal.Hardware;
 
-/// <summary>Describes one way in which a rented machine differs from the rehearsal's new one. A machine may have several.</summary>
+/// <summary>
+/// A hardware variant: one way in which a rented machine differs from the default simulated machine. Variants can be combined.
+/// </summary>
 /// <param name="Name">A key of <see cref="All"/>.</param>
 /// <param name="Node">The machine's name; null for all machines.</param>
 internal sealed record MachineKind(string Name, string? Node = null)
@@ -30,18 +32,18 @@ internal sealed record MachineKind(string Name, string? Node = null)
             ["qemu"] = AsTalosctlMakesIt,
         };
 
-    /// <summary>Gives a machine the kinds that are meant for it.</summary>
+    /// <summary>Applies the variants that target a machine to its hardware.</summary>
     public static NodeHardware Apply(IEnumerable<MachineKind> kinds, string node, NodeHardware hardware) =>
         kinds
             .Where(kind => (kind.Node ?? node) == node)
             .DistinctBy(kind => kind.Name)
-            // It replaces the disks that other kinds count on.
+            // Apply "qemu" last, because it replaces the disks that other variants rely on.
             .OrderBy(kind => kind.Name == "qemu")
             .Aggregate(hardware, (machine, kind) => All[kind.Name](machine));
 
     /// <summary>
-    /// A machine of 'talosctl cluster create qemu' in the size that './run real' asks for. Board and disk have no serial number, and the
-    /// NIC has one queue and no speed (Talos: pkg/provision/providers/qemu/launch.go).
+    /// Returns a machine like those of 'talosctl cluster create qemu', in the size that './run real' uses. The board and disk have no
+    /// serial number, and the NIC has one queue and reports no speed (Talos: pkg/provision/providers/qemu/launch.go).
     /// </summary>
     public static NodeHardware AsTalosctlMakesIt(NodeHardware machine) =>
         machine with
@@ -61,7 +63,9 @@ internal sealed record MachineKind(string Name, string? Node = null)
             Links = [new("enp0s2", machine.Links[0].Mac, "0000:00:02.0", SpeedMbit: 0) { Driver = "virtio_net" }],
         };
 
-    /// <summary>A bond has a public address behind a router, and carries a private VLAN that all machines share.</summary>
+    /// <summary>
+    /// Adds a hosting provider's network: a bond with a public address behind a router, and a private VLAN that all machines share.
+    /// </summary>
     private static NodeHardware WithHostersNetwork(NodeHardware machine)
     {
         var host = 11 + (Convert.ToInt32(machine.Links[0].Mac[^2..], 16) % 240);
@@ -80,7 +84,9 @@ internal sealed record MachineKind(string Name, string? Node = null)
         };
     }
 
-    /// <summary>A hoster's Linux has a boot loader on each of two disks, and mirrors swap, /boot and / over them.</summary>
+    /// <summary>
+    /// Adds a hosting provider's Linux install: a boot loader on each of two disks, with swap, /boot and / mirrored across them.
+    /// </summary>
     private static NodeHardware WithMirroredLinux(NodeHardware machine)
     {
         var first = machine.Disks[0] with { OldPartitions = 4 };
@@ -99,7 +105,7 @@ internal sealed record MachineKind(string Name, string? Node = null)
         };
     }
 
-    /// <summary>The members are whole disks, on which Talos recognises nothing.</summary>
+    /// <summary>Adds a RAID array on the data disks. Its members are whole disks, on which Talos detects no signature.</summary>
     private static NodeHardware WithStripedDataDisks(NodeHardware machine)
     {
         var one = machine.Disks[1];
@@ -107,7 +113,9 @@ internal sealed record MachineKind(string Name, string? Node = null)
         return machine with { Arrays = [.. machine.Arrays, new("md124", one.Size + other.Size, "xfs", [one.Device, other.Device])] };
     }
 
-    /// <summary>A blank machine starts no volume group, so only the disks' signatures show.</summary>
+    /// <summary>
+    /// Marks the data disks as LVM physical volumes. A blank machine activates no volume group, so only the signatures are visible.
+    /// </summary>
     private static NodeHardware WithLvmDataDisks(NodeHardware machine) =>
         machine with
         {

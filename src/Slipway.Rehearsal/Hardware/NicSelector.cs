@@ -4,15 +4,19 @@ using System.Text.RegularExpressions;
 namespace Slipway.Rehearsal.Hardware;
 
 /// <summary>
-/// Says which NICs a config means. All terms must match, and each value is a glob (Talos: controllers/network/device_config.go).
+/// Selects the NICs that a config refers to. All terms must match, and each value is a glob (Talos: controllers/network/device_config.go).
 /// </summary>
-/// <param name="Terms">By the keys of a device selector, the fields of <c>link</c> in CEL, or <c>name</c>. Others match any NIC.</param>
+/// <param name="Terms">
+/// Each key is a device selector key, a field of <c>link</c> in CEL, or <c>name</c>. Unknown keys match any NIC.
+/// </param>
 internal sealed partial record NicSelector(IReadOnlyList<KeyValuePair<string, string>> Terms)
 {
     /// <summary>The number of NICs that the config expects to find.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>Reads the alternatives of a link alias. Of CEL, only comparisons and globs of a link's fields are understood.</summary>
+    /// <summary>
+    /// Parses the alternatives of a link alias's CEL selector. Only comparisons and globs on a link's fields are supported.
+    /// </summary>
     public static List<NicSelector> Parse(string expression) =>
         [
             .. expression
@@ -26,7 +30,7 @@ internal sealed partial record NicSelector(IReadOnlyList<KeyValuePair<string, st
                 ])),
         ];
 
-    /// <summary>Changes a machine's NICs from the first on, and adds further ones, until each selector finds its own.</summary>
+    /// <summary>Adapts a machine's NICs in order, and adds more if needed, until every selector has its matches.</summary>
     public static IReadOnlyList<LinkHardware> Fit(IReadOnlyList<LinkHardware> stock, IEnumerable<NicSelector> selectors)
     {
         var nics = new List<LinkHardware>();
@@ -54,7 +58,7 @@ internal sealed partial record NicSelector(IReadOnlyList<KeyValuePair<string, st
 
     public bool Matches(LinkHardware nic) => Terms.All(term => term is not { Key: "physical", Value: "false" } && Adapt(nic, term) == nic);
 
-    /// <summary>The nearest NIC that matches the term: the same one, if it does already.</summary>
+    /// <summary>Returns the NIC with the smallest change that makes it match the term.</summary>
     private static LinkHardware Adapt(LinkHardware nic, KeyValuePair<string, string> term) =>
         term.Key switch
         {
@@ -69,7 +73,9 @@ internal sealed partial record NicSelector(IReadOnlyList<KeyValuePair<string, st
             _ => nic,
         };
 
-    /// <summary>The first star takes the characters that the present value has there, so that an address keeps its form.</summary>
+    /// <summary>
+    /// Returns a value that matches the glob. The first '*' is filled from the current value, so that an address keeps its format.
+    /// </summary>
     private static string Fill(string glob, string value)
     {
         if (FileSystemName.MatchesSimpleExpression(glob, value, ignoreCase: false))

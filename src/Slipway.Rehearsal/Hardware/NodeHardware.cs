@@ -26,13 +26,13 @@ internal sealed record NodeHardware
 
     public int MemoryMiB { get; init; } = 786_432;
 
-    /// <summary>True for a machine that boots by BIOS and so by GRUB.</summary>
+    /// <summary>True for a machine that boots with BIOS, and therefore with GRUB.</summary>
     public bool Bios { get; init; }
 
     /// <summary>The firmware starts only a signed system.</summary>
     public bool SecureBoot { get; init; }
 
-    /// <summary>The image factory's image that it boots while it is blank; null for Talos' plain one.</summary>
+    /// <summary>The Image Factory image that the blank machine boots; null for the default Talos image.</summary>
     public FactoryMedium? Medium { get; init; }
 
     /// <summary>Kernel arguments from an SMBIOS OEM string, which every boot appends to those of its image.</summary>
@@ -51,7 +51,7 @@ internal sealed record NodeHardware
 
     public IReadOnlyList<RaidArray> Arrays { get; init; } = [];
 
-    /// <summary>The first is meant for the system.</summary>
+    /// <summary>The machine's disks; the first is the system disk.</summary>
     public required IReadOnlyList<DiskHardware> Disks { get; init; }
 
     public required IReadOnlyList<LinkHardware> Links { get; init; }
@@ -59,7 +59,7 @@ internal sealed record NodeHardware
     /// <summary>The MTU of links for which the config sets none.</summary>
     public int DefaultMtu { get; init; } = 1500;
 
-    /// <summary>The network that the machine has while it is blank; empty for nothing but its loopback address.</summary>
+    /// <summary>The network of the blank machine; empty if it has only its loopback address.</summary>
     public IReadOnlyList<HostedLink> Hosted { get; init; } = [];
 
     public static NodeHardware Create(int index)
@@ -105,7 +105,7 @@ internal sealed record NodeHardware
         }
     }
 
-    /// <summary>Another board in the same place.</summary>
+    /// <summary>Returns the same machine with a different UUID, as after a board replacement.</summary>
     public NodeHardware Swapped() => this with { Uuid = "0bad0bad" + Uuid[8..] };
 
     private static string Wwid(int index, int disk) => string.Create(CultureInfo.InvariantCulture, $"eui.00253844{index:x4}{disk:x4}");
@@ -121,7 +121,7 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
     /// <summary>The read-only loop device of Talos' root file system. Every node lists it among its disks.</summary>
     public static DiskHardware RootImage { get; } = new("loop0", "", "", "", 89_358_336);
 
-    /// <summary>Left by another system, until Talos formats the disk.</summary>
+    /// <summary>True if another system left an MBR partition, which remains until Talos formats the disk.</summary>
     public bool HasMbrPartition { get; init; }
 
     /// <summary>The number of GPT partitions that another system left.</summary>
@@ -145,7 +145,7 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
     /// <summary>Further symlinks, by which a config names the disk.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>As udev names the disk.</summary>
+    /// <summary>The disk's udev symlinks.</summary>
     public IReadOnlyList<string> Symlinks =>
         IsVirtio
             ? ["/dev/disk/by-path/pci-0000:00:07.0", .. Aliases]
@@ -165,7 +165,7 @@ internal sealed record RaidArray(string Device, long Size, string Filesystem, IR
 }
 
 /// <param name="Mac">Permanent address, lower case.</param>
-/// <param name="SpeedMbit">Both ends' agreed speed; 0 for a NIC that reports none.</param>
+/// <param name="SpeedMbit">The negotiated speed; 0 for a NIC that reports none.</param>
 internal sealed record LinkHardware(string Name, string Mac, string PciAddress, int SpeedMbit)
 {
     /// <summary>The predictable name of a NIC that is called ethN. A config may use it (Talos: hack/udevd/99-default.link).</summary>
@@ -178,7 +178,7 @@ internal sealed record LinkHardware(string Name, string Mac, string PciAddress, 
     /// <summary>QEMU's NIC, with one queue and no SR-IOV.</summary>
     public bool IsVirtio => Driver == "virtio_net";
 
-    /// <summary>The channels and an XDP program share these.</summary>
+    /// <summary>The number of transmit queues, which the channels and an XDP program share.</summary>
     public int TxQueues { get; init; } = 128;
 }
 
@@ -186,13 +186,13 @@ internal sealed record LinkHardware(string Name, string Mac, string PciAddress, 
 /// <param name="Name">A NIC, a bond, or PARENT.ID for a VLAN.</param>
 internal sealed record HostedLink(string Name)
 {
-    /// <summary>With prefix length.</summary>
+    /// <summary>The addresses, with their prefix length.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
     /// <summary>The destination of a default route may be empty.</summary>
     public IReadOnlyList<(string Destination, string? Gateway)> Routes { get; init; } = [];
 
-    /// <summary>True when DHCP gave them; else the platform or the config did.</summary>
+    /// <summary>True if the addresses and routes come from DHCP; false if they come from the platform or the config.</summary>
     public bool IsLeased { get; init; }
 
     public int? Mtu { get; init; }
@@ -208,6 +208,6 @@ internal sealed record HostedLink(string Name)
 
     public string? BondMode { get; init; }
 
-    /// <summary>Of a VLAN; null where the link's name tells them.</summary>
+    /// <summary>The parent link and ID of a VLAN; null if the link's name implies them.</summary>
     public (string Parent, string? Id)? Vlan { get; init; }
 }

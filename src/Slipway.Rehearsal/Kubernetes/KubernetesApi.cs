@@ -8,8 +8,8 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes;
 
 /// <summary>
-/// A Kubernetes API server with its controllers and kubelets, in this process, over real TLS: enough for real helm and kubectl to install,
-/// wait, look and delete. Everything that lasts is in <see cref="KubernetesApiOptions.Store"/>.
+/// An in-process Kubernetes API server with controllers and kubelets, served over real TLS. It supports enough for real helm and kubectl to
+/// install, wait, inspect and delete. All persistent state is in <see cref="KubernetesApiOptions.Store"/>.
 /// </summary>
 public sealed class KubernetesApi : IAsyncDisposable
 {
@@ -39,7 +39,7 @@ public sealed class KubernetesApi : IAsyncDisposable
         set => _router.Served = value;
     }
 
-    /// <summary>False: connections are cut and new ones closed at once, and no controller or kubelet gets anything done.</summary>
+    /// <summary>Setting this to false closes all existing and new connections, and pauses the controllers and kubelets.</summary>
     public bool Available
     {
         get => _listener.Available;
@@ -99,7 +99,7 @@ public sealed class KubernetesApi : IAsyncDisposable
     /// </summary>
     public void RegisterNode(RehearsedKubelet kubelet) => _controlPlane.Nodes.Register(kubelet);
 
-    /// <summary>The machine is off or rebooting: after 40 s without heartbeats its Ready turns Unknown.</summary>
+    /// <summary>Marks a machine as off or rebooting. After 50 s without heartbeats, its Ready condition becomes Unknown.</summary>
     public void SetNodeDown(string name) => _controlPlane.Nodes.SetDown(name);
 
     /// <summary>The machine has booted: a Node that had a CNI is Ready at once, and its pods start again.</summary>

@@ -10,16 +10,16 @@ namespace Slipway.Rehearsal.Kubernetes;
 
 public sealed record KubernetesApiOptions
 {
-    /// <summary>Port 0 takes a free one; see <see cref="KubernetesApi.EndPoint"/>.</summary>
+    /// <summary>The address to listen on. Port 0 selects a free port; see <see cref="KubernetesApi.EndPoint"/>.</summary>
     public required IPEndPoint Listen { get; init; }
 
-    /// <summary>Takes the connections from these sockets, and does not open <see cref="Listen"/>.</summary>
+    /// <summary>If set, connections come from these sockets, and <see cref="Listen"/> is not opened.</summary>
     internal ApiSockets? Sockets { get; init; }
 
-    /// <summary>With its private key. kubectl wants an ECDSA or RSA key.</summary>
+    /// <summary>The server certificate with its private key. kubectl requires an ECDSA or RSA key.</summary>
     public required X509Certificate2 ServerCertificate { get; init; }
 
-    /// <summary>Clients with a certificate from this CA are accepted and named by its CN and O; everybody else gets 401.</summary>
+    /// <summary>The CA of client certificates, whose CN and O give the user and groups. All other clients get 401.</summary>
     public required X509Certificate2 ClientCa { get; init; }
 
     /// <summary>The clock of nodes, pods, controllers and timestamps: may run faster than the clients' own.</summary>
@@ -36,7 +36,7 @@ public sealed record KubernetesApiOptions
     /// <summary>IPv4; .1 is the <c>kubernetes</c> Service, .10 the DNS.</summary>
     public IPNetwork ServiceCidr { get; init; } = IPNetwork.Parse("10.96.0.0/12");
 
-    /// <summary>How the API server was configured; a namespace's labels win.</summary>
+    /// <summary>The API server's PodSecurity defaults. A namespace's labels override them.</summary>
     public PodSecurityDefaults PodSecurity { get; init; } = PodSecurityDefaults.None;
 
     /// <summary>Names of the DaemonSets that Talos creates at the bootstrap, such as kube-proxy.</summary>
@@ -48,6 +48,6 @@ public sealed record KubernetesApiOptions
     /// <summary>Serves exec, logs and ports of pods.</summary>
     public IContainers Containers { get; init; } = new EmptyContainers();
 
-    /// <summary>The clock of what clients count in their own time: a watch's timeoutSeconds and its bookmarks.</summary>
+    /// <summary>The clock for durations that clients measure in their own time: a watch's timeoutSeconds and its bookmarks.</summary>
     public TimeProvider WireTime { get; init; } = TimeProvider.System;
 }

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes;
 
-/// <content>Snapshots of everything, as etcd makes them.</content>
+/// <content>Exports and restores the whole store, like an etcd snapshot.</content>
 public sealed partial class KubernetesStore
 {
     internal byte[] Export()
@@ -19,10 +19,10 @@ public sealed partial class KubernetesStore
     }
 
     /// <summary>
-    /// Replaces everything by a former state. Revisions go on rising, where etcd's fall back: its API servers start anew, and so their
-    /// clients list again.
+    /// Replaces all objects with those of a snapshot. Revisions keep increasing. A real etcd's revisions go back, but its API servers
+    /// restart, which makes their clients list again.
     /// </summary>
-    /// <param name="snapshot">Output of <see cref="Export"/>; empty for nothing.</param>
+    /// <param name="snapshot">The output of <see cref="Export"/>; empty to remove all objects.</param>
     internal void Import(byte[] snapshot)
     {
         var former = snapshot.Length == 0 ? [] : JsonNode.Parse(snapshot)!.AsObject();

@@ -8,8 +8,8 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes;
 
 /// <summary>
-/// The stand-in for etcd: every object of every kind under one revision counter, with watches. It outlives the
-/// <see cref="KubernetesApi"/> that serves it, so that an API server can go away and come back without losing anything.
+/// A fake etcd that stores all objects under one revision counter and supports watches. It outlives the <see cref="KubernetesApi"/> that
+/// serves it, so an API server can restart without losing data.
 /// </summary>
 public sealed partial class KubernetesStore
 {
@@ -17,7 +17,7 @@ public sealed partial class KubernetesStore
     private readonly Dictionary<string, Dictionary<string, (string StorageKey, string Namespace, string Name)>> _dependents = [];
     private long _revision = 1;
 
-    /// <summary>Raised inside <see cref="Gate"/> in the order of revisions: handlers note what changed and return.</summary>
+    /// <summary>Raised in revision order while <see cref="Gate"/> is held, so handlers must only record the change and return.</summary>
     internal event Action<StoreEvent>? Changed;
 
     /// <summary>Held for a whole read-modify-write. Re-entrant; nothing is awaited under it.</summary>
@@ -25,7 +25,7 @@ public sealed partial class KubernetesStore
 
     internal ResourceRegistry Registry { get; private set; } = ResourceRegistry.BuiltIn;
 
-    /// <summary>Uids of what is stored, for owner references whose owner is gone.</summary>
+    /// <summary>The UIDs of all stored objects, used to detect owner references whose owner is gone.</summary>
     private HashSet<string> Uids { get; } = [];
 
     internal long Revision
@@ -92,7 +92,7 @@ public sealed partial class KubernetesStore
         }
     }
 
-    /// <summary>The whole content as if it were just added: how controllers learn what was there before them.</summary>
+    /// <summary>Returns every object as an Added event, so that new controllers learn the existing state.</summary>
     internal IReadOnlyList<StoreEvent> Everything()
     {
         lock (Gate)
@@ -141,7 +141,7 @@ public sealed partial class KubernetesStore
         }
     }
 
-    /// <param name="since">Null: the present objects first. Else the changes after that revision.</param>
+    /// <param name="since">The revision after which to send changes; null to start with the current objects.</param>
     /// <returns>Null when <paramref name="since"/> is older than the history kept.</returns>
     internal StoreWatch? Watch(ResourceType type, long? since)
     {

@@ -1,8 +1,8 @@
 namespace Slipway.Rehearsal.Kubernetes;
 
 /// <summary>
-/// What flannel and kube-proxy leave in a machine's kernel: a link, NAT rules and a pod network. Deleting their pods removes none of it;
-/// only a reboot does. The simulated Kubernetes writes these fields, and the simulated machine reads them under another lock.
+/// Tracks the state that flannel and kube-proxy leave in a machine's kernel: a link, NAT rules and a pod network. Only a reboot removes it;
+/// deleting their pods does not. The simulated Kubernetes writes these fields, and the simulated machine reads them under a different lock.
 /// </summary>
 internal sealed class NetworkTraces
 {

@@ -14,7 +14,8 @@ public sealed record RehearsedKubelet
     public required IPAddress Address { get; init; }
 
     /// <summary>
-    /// Gets the control-plane label, the mirrored static pods and, unless <see cref="AllowScheduling"/>, the control-plane taint.
+    /// True for a control plane, which gets the control-plane label, the mirror pods and, unless <see cref="AllowScheduling"/> is set, the
+    /// control-plane taint.
     /// </summary>
     public bool ControlPlane { get; init; }
 
@@ -33,26 +34,26 @@ public sealed record RehearsedKubelet
     /// <summary>True for the first registration since the machine was installed.</summary>
     internal bool IsNewMachine { get; init; }
 
-    /// <summary>Why no container starts on the node now, in runc's words; null when they do.</summary>
+    /// <summary>Returns runc's error if no container can currently start on the node; otherwise null.</summary>
     public Func<string?> ContainerProblem { get; init; } = () => null;
 
     /// <summary>Version of the kubelet; null for the cluster's.</summary>
     public ReleaseVersion? Version { get; init; }
 
     /// <summary>
-    /// Why the containers of a pod with this spec do not start on the node now: a reason as kubelet's, and its message; null when they do.
+    /// Returns the kubelet's reason and message if a pod with this spec cannot currently start on the node; otherwise null.
     /// </summary>
     public Func<JsonNode, (string Reason, string? Message)?> PodProblem { get; init; } = _ => null;
 
     /// <summary>All CPUs of the machine.</summary>
     public int Cpus { get; init; } = 16;
 
-    /// <summary>Those that kubelet keeps from pods with CPUs of their own.</summary>
+    /// <summary>The number of CPUs that the kubelet reserves for the system.</summary>
     public int ReservedCpus { get; init; }
 
     public int MemoryMiB { get; init; } = 65_536;
 
-    /// <summary>The pages that the kernel has set aside at its last boot; they are part of <see cref="MemoryMiB"/>.</summary>
+    /// <summary>The huge pages that the kernel reserved at its last boot; they are part of <see cref="MemoryMiB"/>.</summary>
     public Func<HugePagesSpec> HugePages { get; init; } = () => new();
 
     /// <summary>The machine's SMBIOS UUID.</summary>

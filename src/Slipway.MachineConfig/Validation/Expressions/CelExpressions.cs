@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Validation.Expressions;
 
-/// <summary>Conditions in the Common Expression Language, with which Talos chooses disks, volumes and links.</summary>
+/// <summary>Checks the Common Expression Language (CEL) conditions that Talos uses to select disks, volumes and links.</summary>
 internal static class CelExpressions
 {
     private const int LongestText = 4096;
@@ -31,5 +31,5 @@ internal static class CelExpressions
     }
 }
 
-/// <summary>An error in an expression. It never leaves <see cref="Expressions"/>.</summary>
+/// <summary>An error in an expression. It is always caught within <see cref="Expressions"/>.</summary>
 internal sealed class ExpressionException(string message) : Exception(message);

@@ -4,7 +4,7 @@ namespace Slipway.MachineConfig.Validation.Expressions;
 /// <param name="Element">The type of an indexed element or of an optional's value.</param>
 internal sealed record CelType(string Name, CelType? Element = null)
 {
-    /// <summary>A type that only a run can tell; every check passes.</summary>
+    /// <summary>A type that is known only at run time, and so passes every check.</summary>
     public static CelType Any { get; } = new("dyn");
 
     public static CelType Bool { get; } = new("bool");

@@ -1,7 +1,7 @@
 namespace Slipway.MachineConfig.Validation.Expressions;
 
 /// <summary>
-/// Names available to an expression, by pkg/machinery/cel/celenv and the messages in pkg/machinery/api/resource/definitions.
+/// The names available to an expression. Based on pkg/machinery/cel/celenv and the messages in pkg/machinery/api/resource/definitions.
 /// </summary>
 /// <param name="Result">Required result type.</param>
 internal sealed record ExpressionScope(CelType Result, string Example, IReadOnlyDictionary<string, CelType> Variables)
@@ -80,7 +80,7 @@ internal sealed record ExpressionScope(CelType Result, string Example, IReadOnly
             )
         );
 
-    /// <summary>The type of a field; null when the object has none of that name.</summary>
+    /// <summary>Returns the type of a field; null when the object has no such field.</summary>
     public static CelType? Field(CelType type, string name) =>
         type.Name == "map" ? type.Element
         : s_fields.TryGetValue(type.Name, out var fields) ? fields.GetValueOrDefault(name)

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Slipway.MachineConfig.Validation.Expressions;
 
 /// <summary>
-/// Reads an expression and tells its type, with the checks that find mistyped names and mixed types. Where CEL has more than is known
-/// here, such as a macro's result, the type is <see cref="CelType.Any"/>.
+/// Parses a CEL expression and infers its type, reporting unknown names and type mismatches. CEL features that are not modeled here, such
+/// as a macro's result, get the type <see cref="CelType.Any"/>.
 /// </summary>
 internal sealed partial class ExpressionTyper
 {
@@ -48,7 +48,7 @@ internal sealed partial class ExpressionTyper
         ["filter"] = CelType.List,
     };
 
-    /// <summary>All that CEL has for texts without its strings extension, which Talos does not load.</summary>
+    /// <summary>All string functions that CEL has without its strings extension, which Talos does not load.</summary>
     private static readonly string[] s_textFunctions = ["contains", "startsWith", "endsWith", "matches", "size"];
 
     private readonly ExpressionScope _scope;
@@ -228,7 +228,9 @@ internal sealed partial class ExpressionTyper
                 ?? throw new ExpressionException($"'{name}' is not a variable that this expression can use"),
         };
 
-    /// <summary>A macro's first argument names the element that the second one asks.</summary>
+    /// <summary>
+    /// Infers the type of a function or macro call. A macro's first argument declares the variable that its second argument uses.
+    /// </summary>
     private CelType Call(string name, CelType? target)
     {
         _at++;
@@ -300,7 +302,7 @@ internal sealed partial class ExpressionTyper
         }
     }
 
-    // Anchored, or a string without an end is read again from each quote in it.
+    // Anchored with \G, because otherwise an unterminated string would be rescanned from each quote inside it.
     [GeneratedRegex(
         """\G(\s+|//[^\n]*|[rRbB]{0,2}("([^"\\\n]|\\.)*"|'([^'\\\n]|\\.)*')"""
             + """|0x[0-9a-fA-F]+[uU]?|([0-9]+(\.[0-9]+)?|\.[0-9]+)([eE][-+]?[0-9]+)?[uU]?"""

@@ -3,10 +3,10 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Documents about addresses and routes, by pkg/machinery/config/types/network.</summary>
+/// <summary>Validates address and route documents, following pkg/machinery/config/types/network.</summary>
 internal static class AddressRules
 {
-    /// <summary>Linux' own three rules, and KubeSpan's.</summary>
+    /// <summary>The priorities of Linux's three default routing rules and of KubeSpan's rule.</summary>
     private static readonly uint[] s_reservedPriorities = [0, 32500, 32766, 32767];
 
     public static void Vip(ConfigValue vip)

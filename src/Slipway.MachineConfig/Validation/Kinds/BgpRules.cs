@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>BGPInstanceConfig, by pkg/machinery/config/types/network/bgp.go.</summary>
+/// <summary>Validates BGPInstanceConfig, following pkg/machinery/config/types/network/bgp.go.</summary>
 internal static class BgpRules
 {
     public static void Instance(ConfigValue bgp)

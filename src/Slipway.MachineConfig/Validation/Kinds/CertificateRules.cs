@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Certificates and keys in PEM, by pkg/machinery/config/types/meta and github.com/siderolabs/crypto/x509.</summary>
+/// <summary>Validates PEM certificates and keys, following pkg/machinery/config/types/meta and github.com/siderolabs/crypto/x509.</summary>
 internal static class CertificateRules
 {
     private const string Certificate = "CERTIFICATE";
@@ -38,7 +38,7 @@ internal static class CertificateRules
         }
     }
 
-    /// <summary>A certificate with its key; nothing is fine.</summary>
+    /// <summary>Validates an optional certificate and key pair.</summary>
     public static void Pair(ConfigValue pair)
     {
         if (pair.IsSet)
@@ -49,7 +49,8 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Reports a text without a PEM block of one of the labels. A certificate is read too; a key's algorithm is Talos' matter.
+    /// Reports a value that has no PEM block with one of the labels. Certificates are also parsed; checking a key's algorithm is left to
+    /// Talos.
     /// </summary>
     public static void Check(ConfigValue value, params string[] labels)
     {

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>ContainerConfig, by pkg/machinery/config/types/container.</summary>
+/// <summary>Validates ContainerConfig, following pkg/machinery/config/types/container.</summary>
 internal static class ContainerRules
 {
     private static readonly string[] s_mountOptions = ["ro", "rw", "noexec", "nosuid", "nodev", "noatime", "rbind", "rshared"];

@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>The encryption of a volume, by pkg/machinery/config/types/block/encryption.go and v1alpha1_validation.go.</summary>
+/// <summary>Validates volume encryption, following pkg/machinery/config/types/block/encryption.go and v1alpha1_validation.go.</summary>
 internal static class EncryptionRules
 {
     private const int LastPcr = 23;
@@ -9,7 +9,7 @@ internal static class EncryptionRules
 
     public static void Check(ConfigValue encryption)
     {
-        // A provider alone or keys alone are an attempt; neither of them is no encryption, whatever else is there.
+        // A provider or a key requests encryption. With neither, encryption is off and the other fields are ignored.
         if (encryption["provider"].IsEmpty && encryption["keys"].HasNothing)
         {
             return;

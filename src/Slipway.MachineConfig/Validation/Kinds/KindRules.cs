@@ -4,8 +4,8 @@ using Slipway.MachineConfig.Schema;
 namespace Slipway.MachineConfig.Validation.Kinds;
 
 /// <summary>
-/// Talos' rules for the values of a single document: the Validate methods under pkg/machinery/config/types. A kind that is not
-/// here demands nothing beyond what its fields can hold.
+/// Talos' rules for the values of a single document: the Validate methods under pkg/machinery/config/types. Kinds that are not listed here
+/// have no rules beyond their field types.
 /// </summary>
 internal static class KindRules
 {
@@ -105,7 +105,7 @@ internal static class KindRules
     {
         foreach (var document in context.Documents)
         {
-            // A kind that comes later is reported as such; its content does not matter then.
+            // A kind that needs a newer Talos is already reported, so its content is not checked.
             if (s_rules.TryGetValue(document.Kind, out var rule) && FieldCatalog.Talos.Kinds[document.Kind].Since <= context.Talos)
             {
                 rule(ConfigValue.ForDocument(context, document));

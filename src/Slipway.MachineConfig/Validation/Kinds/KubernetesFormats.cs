@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Formats of names by pkg/machinery/labels, which allows longer parts between dots than DNS does.</summary>
+/// <summary>Name formats from pkg/machinery/labels, which allows longer dot-separated parts than DNS does.</summary>
 internal static class KubernetesFormats
 {
     private const string Part = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";

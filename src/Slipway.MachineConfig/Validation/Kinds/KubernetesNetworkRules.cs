@@ -2,10 +2,10 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>KubeNetworkConfig: ranges that Kubernetes can work with, by pkg/machinery/config/types/k8s/network.go.</summary>
+/// <summary>Validates the pod and service ranges of KubeNetworkConfig, following pkg/machinery/config/types/k8s/network.go.</summary>
 internal static class KubernetesNetworkRules
 {
-    /// <summary>Fewer are too few for anything.</summary>
+    /// <summary>A range with fewer host bits is too small to be usable.</summary>
     private const int MinHostBits = 4;
 
     /// <summary>kube-apiserver keeps a bitmap of service addresses.</summary>
@@ -47,7 +47,9 @@ internal static class KubernetesNetworkRules
         }
     }
 
-    /// <summary>The length of a node's range; null when it is wrong, and then nothing depends on it.</summary>
+    /// <summary>
+    /// Returns the prefix length of each node's pod range. Returns null for an invalid value, which skips the checks that depend on it.
+    /// </summary>
     private static int? NodeMask(ConfigValue value, int usual, int most)
     {
         if (value.Number >= 0 && value.Number <= most)

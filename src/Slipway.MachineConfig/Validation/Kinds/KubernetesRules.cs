@@ -2,10 +2,10 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Kubernetes' components, by pkg/machinery/config/types/k8s.</summary>
+/// <summary>Validates the documents of Kubernetes components, following pkg/machinery/config/types/k8s.</summary>
 internal static class KubernetesRules
 {
-    /// <summary>Flags of kube-apiserver that other documents own, by their beginnings.</summary>
+    /// <summary>Prefixes of the kube-apiserver flags that must be configured through other documents.</summary>
     private static readonly (string Flag, string Document)[] s_ownedFlags =
     [
         ("anonymous-auth", "KubeAuthenticationConfig"),
@@ -36,7 +36,7 @@ internal static class KubernetesRules
 
     private static readonly string[] s_proxyModes = ["nftables", "iptables", "ipvs"];
 
-    /// <summary>kube-controller-manager or kube-scheduler; switched off, it may lack everything.</summary>
+    /// <summary>Validates kube-controller-manager or kube-scheduler. A disabled component has no required fields.</summary>
     public static void Component(ConfigValue component)
     {
         if (!component["enabled"].IsFalse)
@@ -92,8 +92,8 @@ internal static class KubernetesRules
     }
 
     /// <summary>
-    /// From 1.11 on a node refuses a Kubernetes that its Talos does not support (pkg/machinery/compatibility). 'talosctl validate' does not
-    /// look at it.
+    /// Checks an image's Kubernetes version. From Talos 1.11, a node rejects unsupported versions (pkg/machinery/compatibility), but
+    /// 'talosctl validate' does not check this.
     /// </summary>
     public static void Image(ConfigValue image)
     {
@@ -109,7 +109,8 @@ internal static class KubernetesRules
         }
         else if (!release.Supports(version) && image.IsRendered && VersionTable.Known.Kubernetes.IsNewer(version))
         {
-            // Every command renders the configs, so an error would also stop those that read and rescue. A run refuses this version.
+            // Only warn, because every command renders the configs and an error would also block read-only and rescue commands. A run still
+            // rejects this version.
             image.Warning(release.DescribeMisfit(version), $"Kubernetes {release.KubernetesRange}");
         }
         else if (!release.Supports(version))
@@ -166,7 +167,7 @@ internal static class KubernetesRules
         }
     }
 
-    /// <summary>A document whose name becomes a file's.</summary>
+    /// <summary>Validates the name of a document whose name is used as a file name.</summary>
     public static void Named(ConfigValue manifest)
     {
         manifest.Require("name");

@@ -3,17 +3,17 @@ using Slipway.MachineConfig.Validation.Expressions;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Documents that configure a link, by pkg/machinery/config/types/network.</summary>
+/// <summary>Validates link documents, following pkg/machinery/config/types/network.</summary>
 internal static class LinkRules
 {
-    /// <summary>802.1Q has 12 bits for it; 0 and 4095 are reserved.</summary>
+    /// <summary>An 802.1Q VLAN ID has 12 bits; 0 and 4095 are reserved.</summary>
     private const int LargestVlan = 4094;
 
     private const int LongestLinkName = 15;
 
     private static readonly string[] s_reservedTables = ["", "unspec", "local", "main", "default"];
 
-    /// <summary>A bridge, a dummy or a physical link.</summary>
+    /// <summary>Validates the name and addresses of a bridge, dummy or physical link.</summary>
     public static void Named(ConfigValue link)
     {
         link.Require("name");
@@ -151,7 +151,7 @@ internal static class LinkRules
         }
     }
 
-    /// <summary>True for 0.0.0.0 and ::, with or without a length.</summary>
+    /// <summary>True for 0.0.0.0 and ::, with or without a prefix length.</summary>
     private static bool IsUnspecified(ConfigValue value) =>
         IpText.TryParse(value.Text.Split('/')[0], out var address) && address.GetAddressBytes().All(part => part == 0);
 }

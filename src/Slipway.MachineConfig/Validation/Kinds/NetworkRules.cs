@@ -4,7 +4,8 @@ using Slipway.MachineConfig.Schema;
 namespace Slipway.MachineConfig.Validation.Kinds;
 
 /// <summary>
-/// Documents about names, time, probes, firewall and discovery, by pkg/machinery/config/types/{network,cluster,siderolink}.
+/// Validates hostname, DNS, time, probe, firewall and discovery documents, following
+/// pkg/machinery/config/types/{network,cluster,siderolink}.
 /// </summary>
 internal static class NetworkRules
 {
@@ -48,7 +49,7 @@ internal static class NetworkRules
             feature.Error("this needs hostDNS.enabled: true");
         }
 
-        // Before 1.14 nobody looked at them here.
+        // Talos validates the name servers of this document only from 1.14.
         foreach (var server in resolver.Talos.IsAtLeast(1, 14) ? resolver["nameservers"].Items : [])
         {
             server.Require("address");
@@ -173,7 +174,7 @@ internal static class NetworkRules
         }
     }
 
-    /// <summary>Both ends of <c>8000</c> or <c>8000-8002</c>; 0 for what is no port.</summary>
+    /// <summary>Parses <c>8000</c> or <c>8000-8002</c> into the first and last port; an invalid port becomes 0.</summary>
     public static (int From, int To) Range(string text)
     {
         var parts = text.Split('-');

@@ -2,13 +2,15 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>The node object: KubeNodeConfig, and the same fields of the v1alpha1 document.</summary>
+/// <summary>Validates the settings of the Kubernetes Node object, in KubeNodeConfig and in the v1alpha1 document.</summary>
 internal static class NodeRules
 {
-    /// <summary>pkg/machinery/role.</summary>
+    /// <summary>The Talos API roles, from pkg/machinery/role.</summary>
     private static readonly string[] s_roles = ["os:admin", "os:operator", "os:reader", "os:etcd:backup", "os:impersonator"];
 
-    /// <summary>Talos notes there which of the others are its own (pkg/machinery/constants).</summary>
+    /// <summary>
+    /// The annotations in which Talos records the labels, annotations and taints that it manages (pkg/machinery/constants).
+    /// </summary>
     private static readonly string[] s_ownAnnotations = ["talos.dev/owned-labels", "talos.dev/owned-annotations", "talos.dev/owned-taints"];
 
     public static void Check(ConfigValue node)

@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Registries of images and the proof of where images come from, by pkg/machinery/config/types/{cri,security}.</summary>
+/// <summary>Validates image registry and image verification documents, following pkg/machinery/config/types/{cri,security}.</summary>
 internal static class RegistryRules
 {
     private static readonly string[] s_logins = ["username", "identityToken", "auth"];

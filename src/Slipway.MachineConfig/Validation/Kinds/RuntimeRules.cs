@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Validation.Expressions;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>The machine's own settings, by pkg/machinery/config/types/runtime.</summary>
+/// <summary>Validates machine runtime documents, following pkg/machinery/config/types/runtime.</summary>
 internal static class RuntimeRules
 {
     private static readonly TimeSpan s_shortestWatchdog = TimeSpan.FromSeconds(10);
@@ -39,7 +39,7 @@ internal static class RuntimeRules
         "ssl/",
     ];
 
-    /// <summary>A part of containerd's configuration.</summary>
+    /// <summary>Validates a fragment of containerd's configuration.</summary>
     public static void Customization(ConfigValue customization)
     {
         customization.Require("name");

@@ -2,12 +2,12 @@ using Slipway.MachineConfig.Validation.Expressions;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>LVM and RAID, by pkg/machinery/config/types/storage.</summary>
+/// <summary>Validates LVM and RAID documents, following pkg/machinery/config/types/storage.</summary>
 internal static class StorageRules
 {
     private const int LongestName = 63;
 
-    /// <summary>A volume group of LVM or an array of RAID.</summary>
+    /// <summary>Validates an LVM volume group or a RAID array.</summary>
     public static void Group(ConfigValue group, int longestName)
     {
         Name(group["name"], longestName);
@@ -55,7 +55,9 @@ internal static class StorageRules
     }
 }
 
-/// <summary>VolumeConfig: Talos' own volumes, by pkg/machinery/config/types/block/volume_config.go.</summary>
+/// <summary>
+/// Validates VolumeConfig, which configures Talos' system volumes, following pkg/machinery/config/types/block/volume_config.go.
+/// </summary>
 internal static class SystemVolumeRules
 {
     public static void Check(ConfigValue volume)

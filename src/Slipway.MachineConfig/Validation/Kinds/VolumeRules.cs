@@ -3,10 +3,10 @@ using Slipway.MachineConfig.Validation.Expressions;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
 
-/// <summary>Documents about volumes, by pkg/machinery/config/types/block.</summary>
+/// <summary>Validates volume documents, following pkg/machinery/config/types/block.</summary>
 internal static class VolumeRules
 {
-    /// <summary>A partition's label has 36 characters, and Talos puts two before the name.</summary>
+    /// <summary>A partition label holds 36 characters, and Talos adds a two-character prefix to the name.</summary>
     private const int LongestName = 34;
 
     private static readonly TimeSpan s_shortestScrub = TimeSpan.FromSeconds(10);
@@ -48,7 +48,7 @@ internal static class VolumeRules
         var type = volume["volumeType"];
         if (type.Is("directory"))
         {
-            // Before 1.13 Talos did not look at the mount.
+            // Before 1.13, Talos does not check the mount field.
             foreach (
                 var name in volume.Talos.IsAtLeast(1, 13)
                     ? (string[])["provisioning", "encryption", "filesystem", "mount"]
@@ -74,7 +74,7 @@ internal static class VolumeRules
         var match = volume["provisioning"]["diskSelector"]["match"];
         if (type.Is("disk") && match.Text.Contains("system_disk", StringComparison.Ordinal))
         {
-            // Talos: controllers/block/internal/volumes/locate.go. talosctl takes the config; only the node tells.
+            // talosctl accepts this config, and the error appears only on the node (Talos: controllers/block/internal/volumes/locate.go).
             match.Warning(
                 "the variable system_disk is not available when a node selects a whole disk, so this volume fails",
                 "a selector that names one disk by its own fields",
@@ -114,7 +114,9 @@ internal static class VolumeRules
         Sizes(least, most);
     }
 
-    /// <summary>A negative maxSize is what to leave free, and a percentage depends on the disk.</summary>
+    /// <summary>
+    /// Validates minSize and maxSize. They are not compared if maxSize is negative (the space to leave free) or a percentage of the disk.
+    /// </summary>
     public static void Sizes(ConfigValue least, ConfigValue most)
     {
         if (least.Text.StartsWith('-'))

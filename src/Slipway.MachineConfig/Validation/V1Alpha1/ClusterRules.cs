@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Validation.Kinds;
 
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
-/// <summary>The part below <c>cluster</c>.</summary>
+/// <summary>Validates the <c>cluster</c> section.</summary>
 internal static class ClusterRules
 {
     private static readonly TextFormat s_domain = new(
@@ -47,7 +47,7 @@ internal static class ClusterRules
 
     private static void Endpoint(ConfigValue controlPlane)
     {
-        // Since 1.14 KubeClusterConfig may have it instead.
+        // From Talos 1.14, the endpoint may be in KubeClusterConfig instead.
         if (controlPlane["endpoint"].IsSet)
         {
             UrlParts.CheckEndpoint(controlPlane["endpoint"]);

@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
-/// <summary>The list <c>machine.network.interfaces</c>.</summary>
+/// <summary>Validates the <c>machine.network.interfaces</c> list.</summary>
 internal static class InterfaceRules
 {
     private const string RoundRobin = "balance-rr";
@@ -10,7 +10,7 @@ internal static class InterfaceRules
 
     private static readonly string[] s_adaptive = ["balance-tlb", "balance-alb"];
 
-    /// <summary>By pkg/machinery/nethelpers.</summary>
+    /// <summary>The valid values of each bond option, from pkg/machinery/nethelpers.</summary>
     private static readonly (string Option, string[] Names)[] s_bondNames =
     [
         ("mode", [RoundRobin, "active-backup", "balance-xor", "broadcast", Lacp, .. s_adaptive]),
@@ -63,7 +63,7 @@ internal static class InterfaceRules
         }
     }
 
-    /// <summary>Which link each link is a part of.</summary>
+    /// <summary>Maps each member link to its bond or bridge.</summary>
     private static Dictionary<string, string> Owners(IReadOnlyList<ConfigValue> devices)
     {
         var owners = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -193,7 +193,7 @@ internal static class InterfaceRules
         }
     }
 
-    /// <summary>Options of a bond in <c>machine.network.interfaces</c>, and the modes in which Linux knows them.</summary>
+    /// <summary>Validates the options of a bond, including whether Linux supports them in the bond's mode.</summary>
     private static void Bond(ConfigValue bond)
     {
         if (!bond.IsSet)

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Validation.Kinds;
 
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
-/// <summary>The part below <c>machine</c>, without its interfaces.</summary>
+/// <summary>Validates the <c>machine</c> section, except its interfaces.</summary>
 internal static class MachineRules
 {
     private static readonly string[] s_diskTypes = ["ssd", "hdd", "nvme", "sd"];
@@ -127,7 +127,7 @@ internal static class MachineRules
             network.Error($"'{network.Text}' is not a network", "a network such as 10.0.0.0/8");
         }
 
-        // Since 1.14 documents can say the same, and WholeConfigRules looks at both.
+        // From Talos 1.14, separate documents can also configure discovery, so WholeConfigRules checks both forms.
         if (
             !kubeSpan.Talos.IsAtLeast(1, 14)
             && (

@@ -3,7 +3,7 @@ namespace Slipway.MachineConfig.Validation.V1Alpha1;
 /// <summary>Talos' rules for the document without a kind: pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
 internal static class V1Alpha1Rules
 {
-    /// <summary>Two names of old, and nothing, mean a worker.</summary>
+    /// <summary>The valid machine types. "init" and "join" are legacy names, and an empty type means a worker.</summary>
     private static readonly string[] s_types = ["controlplane", "worker", "init", "join", ""];
 
     public static void Check(ValidationContext context)
@@ -39,7 +39,7 @@ internal static class V1Alpha1Rules
         }
     }
 
-    /// <summary>A machine's role, and the certificates that go with it.</summary>
+    /// <summary>Validates the machine type and the certificates that it requires.</summary>
     private static void CheckIdentity(ConfigValue machine, ValidationContext context)
     {
         var type = machine["type"];

@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>Keeps stand-ins from accepting a command line that the real program may refuse.</summary>
+/// <summary>Prevents simulated programs from accepting a command line that the real program might reject.</summary>
 internal static class CheckedCommands
 {
     private const string Table = "checked-commands.txt";
 
     private static readonly Regex s_lines = ReadTable();
 
-    /// <returns>Null for a line of the table.</returns>
+    /// <returns>Null if the command line matches an entry of the table.</returns>
     public static CommandAnswer? FindRefusal(IReadOnlyList<string> words)
     {
         var line = string.Join(' ', words.Select((word, index) => IsScript(index) ? "SCRIPT" : word));

@@ -1,15 +1,15 @@
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>A real client fails in these ways.</summary>
+/// <summary>The failure modes of a real validator client that can be simulated.</summary>
 [Flags]
 internal enum ClientFaults
 {
     None = 0,
 
-    /// <summary>It replays its ledger: its RPC answers, but it casts no votes and refuses set-identity.</summary>
+    /// <summary>The client is replaying its ledger: its RPC responds, but it casts no votes and rejects set-identity.</summary>
     Starting = 1,
 
-    /// <summary>It neither answers nor votes.</summary>
+    /// <summary>The client neither responds nor votes.</summary>
     Frozen = 2,
 
     /// <summary>Each set-identity hangs.</summary>
@@ -18,25 +18,25 @@ internal enum ClientFaults
     /// <summary>A set-identity with the staked key hangs.</summary>
     LateTake = 8,
 
-    /// <summary>It casts no votes.</summary>
+    /// <summary>The client casts no votes.</summary>
     Mute = 16,
 
-    /// <summary>Its replay stands until it lets go of the identity. It goes on voting.</summary>
+    /// <summary>The client's replay stalls until it releases the identity. It keeps voting.</summary>
     LacksOwnBlock = 32,
 
     WrongKey = 64,
 
     DiskFull = 128,
 
-    /// <summary>Its set-identity reports success, and changes nothing.</summary>
+    /// <summary>set-identity reports success but changes nothing.</summary>
     IgnoresCalls = 256,
 
-    /// <summary>Its vote history still changes after it has let go.</summary>
+    /// <summary>The vote history keeps changing after the client has released the identity.</summary>
     KeepsVoting = 512,
 
-    /// <summary>It has no unstaked key, and cannot make one.</summary>
+    /// <summary>The client has no unstaked key and cannot generate one.</summary>
     NoKeygen = 1024,
 
-    /// <summary>An earlier step hangs with the lock of the ledger's folder.</summary>
+    /// <summary>An earlier step hangs while holding the lock on the ledger folder.</summary>
     Locked = 2048,
 }

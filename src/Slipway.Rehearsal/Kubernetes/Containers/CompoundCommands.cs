@@ -3,10 +3,10 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>Takes apart the commands that ask a validator several things, as show.sh and ask.sh do.</summary>
+/// <summary>Splits commands that send several requests to a validator, as show.sh and ask.sh do.</summary>
 internal static class CompoundCommands
 {
-    /// <param name="runOne">Answers a command with one request, a look without any, and every other command.</param>
+    /// <param name="runOne">Runs a simple command: a single RPC request, a "show" without requests, or any other command.</param>
     public static CommandResult Run(IReadOnlyList<string> command, Func<IReadOnlyList<string>, CommandResult> runOne)
     {
         string[] words = [.. command];

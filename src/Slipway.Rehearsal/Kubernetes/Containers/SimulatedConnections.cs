@@ -11,22 +11,21 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Whether a probe's connection gets through, by the policies that are in the cluster. Between simulated machines nothing is sent, but
-/// reachability can still be computed.
+/// Determines from the cluster's network policies whether a probe's connection succeeds. No packets are sent between simulated machines.
 /// </summary>
 internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time, SimulatedValidators validators)
 {
     private readonly ConcurrentQueue<JudgedConnection> _judged = new();
 
-    /// <summary>The newest are last.</summary>
+    /// <summary>The evaluated connections, oldest first.</summary>
     public IEnumerable<JudgedConnection> Judged => _judged;
 
     private bool IsAudit => Setting("policy-audit-mode") == "true";
 
-    /// <returns>The outcome in the words of slipway-probe.</returns>
+    /// <returns>The outcome as slipway-probe prints it.</returns>
     public string Connect(JsonObject pod, IPEndPoint target)
     {
-        // The pod itself; simulated nodes have other addresses of the loopback network.
+        // 127.0.0.1 is the pod itself; simulated nodes use other loopback addresses.
         if (target.Address.Equals(IPAddress.Loopback))
         {
             return "answered";
@@ -68,7 +67,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
         return backends.Any(backend => backend is not null) ? "answered" : "refused";
     }
 
-    /// <summary>Tells whether enforced policies let the pod with this address ask the resolver of its own node.</summary>
+    /// <summary>True if the enforced policies let the pod with this address query its node's DNS resolver.</summary>
     public bool AllowsResolver(IPAddress address) =>
         FindPod(address) is { } pod
         && store.Find(BuiltInResources.Nodes, "", pod.Text("spec", "nodeName")!) is { } node
@@ -128,7 +127,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
     private JsonObject? FindPod(IPAddress address) =>
         All(BuiltInResources.Pods).FirstOrDefault(pod => pod.Text("status", "podIP") == $"{address}" && !pod.Flag("spec", "hostNetwork"));
 
-    /// <summary>A Service leads only to ready pods of its namespace, and only from the ports that it lists.</summary>
+    /// <summary>Finds a Service's backend. A Service forwards only its listed ports, and only to ready pods in its namespace.</summary>
     private IPEndPoint? FindBackend(JsonObject service, int port) =>
         (
             from listed in service.Items("spec", "ports")
@@ -139,7 +138,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
             select new IPEndPoint(IPAddress.Parse(pod.Text("status", "podIP")!), (int)(listed.Number("targetPort") ?? port))
         ).FirstOrDefault();
 
-    /// <summary>Without an address of its own, a private RPC listens on loopback alone.</summary>
+    /// <summary>True if a validator's RPC listens at the target. A private RPC without a bind address listens only on loopback.</summary>
     private bool HasRpcAt(string node, IPEndPoint target) =>
         All(BuiltInResources.Pods)
             .Where(pod => pod.Text("spec", "nodeName") == node && pod.Text("status", "phase") == "Running")
@@ -166,19 +165,19 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
 /// <param name="Source">The pod's address.</param>
 internal sealed record JudgedConnection(DateTimeOffset Time, string Source, string Destination, int Port)
 {
-    /// <summary>Null when it came from outside.</summary>
+    /// <summary>The source pod; null for a connection from outside the cluster.</summary>
     public (string Namespace, string Name)? Pod { get; init; }
 
-    /// <summary>The node whose agent gave the verdict; null when no policy is about the connection.</summary>
+    /// <summary>The node whose agent gave the verdict; null when no policy applies to the connection.</summary>
     public string? JudgedOn { get; init; }
 
     public bool IsEgress { get; init; }
 
-    /// <summary>That agent's reserved identity for the destination; null for a pod.</summary>
+    /// <summary>The destination's reserved identity, as that agent sees it; null for a pod.</summary>
     public string? Entity { get; init; } = "host";
 
     public int SourcePort { get; init; } = 40_000;
 
-    /// <summary>False when policies stopped it, or would have.</summary>
+    /// <summary>False if policies dropped the connection, or would have outside audit mode.</summary>
     public bool IsAllowed { get; init; }
 }

@@ -10,13 +10,13 @@ using Slipway.Core.Validators;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Simulates the identity of voting validators: the ledger disks with record and vote history, the scripts in their pods, and the cluster's
-/// last vote. Like the real client, it rejects neither a second holder nor a stale vote history. Not thread-safe.
+/// Simulates the identity handling of voting validators: the ledger disks with their holder record and vote history, the scripts in their
+/// pods, and the cluster's last vote. Like the real client, it rejects neither a second holder nor a stale vote history. Not thread-safe.
 /// </summary>
 /// <param name="harm">Called for anything that would get an identity banned, or make its client panic or stall.</param>
 internal sealed class SimulatedIdentities(Action<string> harm)
 {
-    /// <summary>A validator votes to the end of the leader's four slots.</summary>
+    /// <summary>A validator's votes can be ahead by up to the rest of the leader's four slots.</summary>
     private const int VotesAhead = 3;
 
     /// <summary>A client panics when it takes the identity this close to a leader slot.</summary>
@@ -39,7 +39,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <summary>Returns how many slots a node's replay is behind the cluster.</summary>
     public Func<string, long> SlotsBehind { get; set; } = _ => 0;
 
-    /// <summary>Lets the holders vote up to this slot, and then starts and ends validators.</summary>
+    /// <summary>Lets the holders vote up to this slot, and then starts and stops validators to match the running containers.</summary>
     /// <param name="containers">The containers that are running now.</param>
     public void Advance(long slot, IEnumerable<VotingContainer> containers)
     {
@@ -57,7 +57,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         starting.ForEach(Start);
     }
 
-    /// <summary>Checks whether the node's container waits for a term, and has started no client.</summary>
+    /// <summary>True if the node's container is waiting for a term and has not started its client.</summary>
     public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
 
     /// <summary>Derives a valid public key from any text.</summary>
@@ -67,7 +67,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
     public bool IsHolder(string node) => _running.GetValueOrDefault(node)?.IsStaked == true;
 
-    /// <returns>Null while nobody has voted with the account.</returns>
+    /// <returns>Null if no validator has voted with the account yet.</returns>
     public long? FindLastVote(string voteAccount) => _lastVotes.TryGetValue(voteAccount, out var slot) ? slot : null;
 
     /// <returns>Null where there is no record.</returns>
@@ -122,13 +122,13 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
     }
 
-    /// <returns>Null while the node's replay advances.</returns>
+    /// <returns>The slot at which the node's replay has stalled; null while it advances.</returns>
     public long? FindStandingSlot(string node) => IsHolder(node) && Has(node, ClientFaults.LacksOwnBlock) ? _running[node].StandsAt : null;
 
     /// <summary>Does what <see cref="HolderScripts.Step"/> does.</summary>
     /// <param name="words">The script's arguments.</param>
     /// <param name="identity">The identity that the client reports; null while its RPC does not respond.</param>
-    /// <param name="secretKey">The public key in its Secret; null for the one that each step expects.</param>
+    /// <param name="secretKey">The public key in the validator's Secret; null for the key that each step expects.</param>
     public CommandResult Step(string node, IReadOnlyList<string> words, string input, string? identity, string? secretKey = null)
     {
         if (Has(node, ClientFaults.Frozen))
@@ -168,7 +168,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         return new StepScript(this, client, arguments, input, identity, secretKey).Run();
     }
 
-    /// <returns>Whether it has written the record.</returns>
+    /// <returns>True if the record was written.</returns>
     private static bool Kill(Client client, string record)
     {
         var canWrite = !client.Has(ClientFaults.DiskFull | ClientFaults.Locked);
@@ -448,7 +448,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         public long StandsAt { get; set; }
 
-        /// <summary>Whether the call that hangs is for the staked key; null when none hangs.</summary>
+        /// <summary>True if the hanging set-identity call is for the staked key; null if no call hangs.</summary>
         public bool? LateCall { get; set; }
 
         public bool Has(ClientFaults faults) => (Faults & faults) != ClientFaults.None;

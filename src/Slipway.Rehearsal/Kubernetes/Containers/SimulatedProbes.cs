@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Pods with slipway-probe. They tell who may reach whom; simulated machines have no network to measure, and no figure is made up.
+/// Simulates slipway-probe in pods. It reports reachability, but no measurements, because simulated machines have no network to measure.
 /// </summary>
 internal sealed class SimulatedProbes(SimulatedConnections connections, Func<string, OldNatRules> findOldRules)
 {
@@ -14,7 +14,7 @@ internal sealed class SimulatedProbes(SimulatedConnections connections, Func<str
     public CommandAnswer? Run(JsonObject pod, ContainerCommand command) =>
         command.Arguments switch
         {
-            // The program is copied, and never started.
+            // This command copies the probe binary, which a simulated pod never starts.
             ["bash", ..] => new CommandAnswer(0, ""),
             [var program, ..] when program.EndsWith("/slipway-probe", StringComparison.Ordinal) => Try(pod, [.. command.Arguments.Skip(1)]),
             _ => null,

@@ -7,12 +7,12 @@ using Slipway.Rehearsal.Kubernetes.Json;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Validators in the nodes' own network, as far as somebody asks when they are leader and whether they have caught up. One runs
-/// where its pod or a fault says so. It leads every five minutes of the first half hour, and is behind for ten minutes after a restart.
-/// It then starts as the real client does: without an RPC, without shreds, and for some seconds healthy with old shreds.
+/// Simulates the RPC of validators on the host network, enough to query leader slots and catch-up progress. A validator runs where a pod or
+/// an injected fault says so. It leads every five minutes for the first half hour, and lags for ten minutes after a restart. Like the real
+/// client, it starts without an RPC, then has no shreds, and then briefly reports healthy with old shreds.
 /// </summary>
-/// <param name="boots">Changes whenever a node's validator starts again; null where none does.</param>
-/// <param name="keys">Null where no pod tells: the node then has keys of its own.</param>
+/// <param name="boots">Returns a value that changes whenever a node's validator restarts; null if validators never restart.</param>
+/// <param name="keys">Returns the keys from a node's pod. Without a result, keys are derived from the node's name.</param>
 internal sealed class SimulatedValidators(
     TimeProvider time,
     Func<Misconfiguration, string, bool> has,
@@ -31,13 +31,13 @@ internal sealed class SimulatedValidators(
 
     private const long EpochBegin = Epoch * EpochSlots;
 
-    /// <summary>By so many slots a final block is older than the newest.</summary>
+    /// <summary>The number of slots by which the finalized block trails the newest block.</summary>
     private const long FinalAfter = 32;
 
     /// <summary>Under Alpenglow a vote shows in the vote account 2 to 8 slots late.</summary>
     private const long VoteLag = 4;
 
-    /// <summary>Agave calls itself healthy this close to the cluster (DELINQUENT_VALIDATOR_SLOT_DISTANCE).</summary>
+    /// <summary>Agave reports healthy within this many slots of the cluster (DELINQUENT_VALIDATOR_SLOT_DISTANCE).</summary>
     private const long HealthyBehind = 128;
 
     private const double BehindAfterReboot = 600;
@@ -46,14 +46,19 @@ internal sealed class SimulatedValidators(
 
     private const long RepairedSlots = 36;
 
-    /// <summary>So many seconds after a restart its RPC listens, its ledger is replayed, and the cluster's newest shreds arrive.</summary>
+    /// <summary>
+    /// The seconds after a restart until the RPC listens, the ledger is replayed, and the cluster's newest shreds arrive.
+    /// </summary>
     private const double Listens = 10,
         Replayed = 20,
         Connected = 28;
 
     private readonly DateTimeOffset _start = time.GetUtcNow();
 
-    /// <summary>The boot in which each validator was last asked, and when it was first asked in it; null for its first boot.</summary>
+    /// <summary>
+    /// For each validator, the boot seen at its latest query and the time of the first query in that boot. The time is null for the first
+    /// boot.
+    /// </summary>
     private readonly ConcurrentDictionary<string, (int Boot, DateTimeOffset? Since)> _restarts = [];
 
     private readonly Lock _chain = new();
@@ -71,10 +76,12 @@ internal sealed class SimulatedValidators(
     /// <summary>A client that has started on a halted chain gets no shreds.</summary>
     public bool StartedDuringHalt(string node) => SecondsSinceRestart(node) <= (time.GetUtcNow() - FindHalt())?.TotalSeconds;
 
-    /// <summary>Time leaps only to what somebody waits for, and whoever asks waits for another answer.</summary>
+    /// <summary>
+    /// Sets a timer so that virtual time can advance before the caller polls again. The clock only jumps to pending timers.
+    /// </summary>
     public void LetTimePass() => time.CreateTimer(_ => { }, null, TimeSpan.FromMinutes(1), Timeout.InfiniteTimeSpan);
 
-    /// <summary>Answers to the commands that Slipway runs beside a validator; null for any other.</summary>
+    /// <summary>Runs a command that Slipway executes on a validator's node; returns null for any other command.</summary>
     public CommandAnswer? Run(string node, IReadOnlyList<string> words) =>
         words switch
         {
@@ -96,7 +103,9 @@ internal sealed class SimulatedValidators(
             _ => "Running\n",
         };
 
-    /// <summary>A halt begins when a validator first meets the fault, and holds for all of them.</summary>
+    /// <summary>
+    /// Updates the chain's halt state. A halt starts when any validator first sees the fault, and affects all validators.
+    /// </summary>
     private void NoteHalt(string node)
     {
         var isHalted = has(Misconfiguration.ChainHalts, node);
@@ -194,7 +203,7 @@ internal sealed class SimulatedValidators(
         return new(Math.Min(slot, repaired), repaired);
     }
 
-    /// <summary>With the fields and errors of Agave 4.2.1, and the votes of Alpenglow.</summary>
+    /// <summary>Responds with the fields and errors of Agave 4.2.1, and with Alpenglow's votes.</summary>
     private string Answer(JsonNode request, SimulatedKeys own, Ledger ledger) =>
         request["method"]!.ToString() switch
         {
@@ -243,7 +252,9 @@ internal sealed class SimulatedValidators(
             _ => Error(-32601, "Method not found", null),
         };
 
-    /// <summary>A client that is cut off forgets the unstaked nodes, and keeps the staked ones.</summary>
+    /// <summary>
+    /// Lists the nodes in gossip. A client that is cut off from the network forgets unstaked nodes but keeps staked nodes.
+    /// </summary>
     private static JsonArray Gossip(SimulatedKeys own)
     {
         var unstaked = Enumerable.Range(0, own.CutOffAt is null ? 12 : 0).Select(index => $"peer {index}");
@@ -260,7 +271,7 @@ internal sealed class SimulatedValidators(
             };
     }
 
-    /// <summary>It is leader in this epoch alone. A schedule is made one epoch ahead.</summary>
+    /// <summary>Returns the leader schedule. The validator leads only in the current epoch, and schedules exist one epoch ahead.</summary>
     private static JsonObject? Schedule(SimulatedKeys own, string asked, long epoch) =>
         epoch > Epoch + 1 ? null
         : epoch != Epoch || (asked.Length > 0 && asked != own.Staked) ? []
@@ -288,7 +299,9 @@ internal sealed class SimulatedValidators(
         };
     }
 
-    /// <summary>One that is behind sees the votes up to its own slot, and its own vote is as new as any.</summary>
+    /// <summary>
+    /// Lists the vote accounts. A lagging validator sees votes only up to its own slot, so its own vote looks as recent as the others.
+    /// </summary>
     private JsonObject VoteAccounts(SimulatedKeys own, long behind) =>
         new()
         {
@@ -344,26 +357,26 @@ internal sealed class SimulatedValidators(
 
     private long SlotAt(DateTimeOffset moment) => (long)((moment - _start).TotalMinutes * SlotsPerMinute);
 
-    /// <param name="Slot">The newest that is replayed.</param>
-    /// <param name="Received">The newest of which a shred has arrived since the start.</param>
+    /// <param name="Slot">The newest replayed slot.</param>
+    /// <param name="Received">The newest slot for which a shred has arrived since the start.</param>
     private sealed record Ledger(long Slot, long Received);
 }
 
-/// <param name="Identity">The one that the validator runs with.</param>
-/// <param name="Staked">The identity of its vote account: another one for a spare.</param>
+/// <param name="Identity">The identity that the validator currently runs with.</param>
+/// <param name="Staked">The identity of its vote account. For a spare, this differs from the running identity.</param>
 internal sealed record SimulatedKeys(string Identity, string Staked, string VoteAccount)
 {
-    /// <summary>Null for a vote account whose votes never stop.</summary>
+    /// <summary>The slot of the last vote; null for a vote account that votes continuously.</summary>
     public long? LastVote { get; init; }
 
-    /// <summary>Its replay stands at this slot, because the next block is one of its own.</summary>
+    /// <summary>The slot at which replay has stalled, because the validator lacks the next block, which is its own.</summary>
     public long? StandsAt { get; init; }
 
     public bool IsFrozen { get; init; }
 
     public bool WaitsForTerm { get; init; }
 
-    /// <summary>It has heard no other node since this slot.</summary>
+    /// <summary>The slot since which the validator has received nothing from other nodes.</summary>
     public long? CutOffAt { get; init; }
 
     public bool WaitsForSupermajority { get; init; }

@@ -3,10 +3,10 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>This class plays the program of a work pod. It only names its command, and succeeds unless that is <c>false</c>.</summary>
+/// <summary>Simulates the program of a work pod. It only prints its command, and succeeds unless the command is <c>false</c>.</summary>
 internal static class SimulatedWork
 {
-    /// <returns>Null for any other pod.</returns>
+    /// <returns>The work pod's command; null for any other pod.</returns>
     public static IReadOnlyList<string>? FindCommand(JsonObject pod) =>
         pod.FieldText("spec", "restartPolicy") == "Never"
         && pod.FieldItems("spec", "containers").FirstOrDefault(one => one.FieldText("name") == WorkPod.Container) is { } container

@@ -19,13 +19,13 @@ internal sealed class ValidatorContainers
 
     private readonly Func<string, CpuManager?> _cpus;
 
-    /// <summary>Also the lock. Two holders are no error of the simulator: 'slipway status' has to find them.</summary>
+    /// <summary>Also serves as the lock. The simulator allows two holders, because 'slipway status' must be able to detect them.</summary>
     private readonly SimulatedIdentities _identities;
 
-    /// <summary>A fault strikes a node once, so that the way out of it can be rehearsed.</summary>
+    /// <summary>The faults already injected. Each hits a node only once, so that recovery can be rehearsed.</summary>
     private readonly HashSet<(string Node, ClientFaults Faults)> _struck = [];
 
-    /// <param name="has">Whether a node has a fault on order.</param>
+    /// <param name="has">Whether a misconfiguration is injected on a node.</param>
     /// <param name="boots">How often a node has booted; null while its machine is off.</param>
     public ValidatorContainers(
         KubernetesStore store,
@@ -51,10 +51,10 @@ internal sealed class ValidatorContainers
 
     public SimulatedValidators Rpc { get; }
 
-    /// <summary>Whether a validator runs on the node, by its pod or by a fault.</summary>
+    /// <summary>True if a validator runs on the node, from a pod or an injected fault.</summary>
     public bool Listens(string node) => _has(Misconfiguration.ValidatorLeads, node) || Answers(node);
 
-    /// <returns>Null for any other file of a node than the record of a holder.</returns>
+    /// <returns>The holder record; null if the path refers to any other file.</returns>
     public static string? ReadRecord(SimulatedIdentities? identities, string path)
     {
         if (identities is null || path.Split($"/{HolderScripts.RecordFile}") is not [_, var key])
@@ -68,7 +68,7 @@ internal sealed class ValidatorContainers
         }
     }
 
-    /// <returns>Null for any command but the steps of a switch, and the questions for its RPC and its CPUs.</returns>
+    /// <returns>Null for any command other than the steps of a switch, RPC requests and the CPU query.</returns>
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
     {
         var node = pod.Text("spec", "nodeName")!;
@@ -160,7 +160,10 @@ internal sealed class ValidatorContainers
 
     private static bool HasOption(JsonObject pod, string name) => PodJson.ReadOptions(pod["spec"]).Any(option => option.Name == name);
 
-    /// <summary>Its staked identity follows from the file in its Secret, and its vote account belongs to that identity.</summary>
+    /// <summary>
+    /// Returns a validator's keys. The staked identity is derived from the file in its Secret, and the vote account belongs to that
+    /// identity.
+    /// </summary>
     private SimulatedKeys? ReadKeys(string node)
     {
         if (
@@ -176,7 +179,7 @@ internal sealed class ValidatorContainers
 
         var keys = SimulatedKeys.From(file);
 
-        // The identity of a validator that the spec gives no vote account has none. One outside the spec may name it by a file.
+        // A validator in the spec without a vote account has none. A validator outside the spec may give its vote account as a file.
         var withoutAccount = pod.Text("metadata", "labels", ValidatorManifest.PairLabel) is null
             ? keys
             : SimulatedKeys.From("a stranger") with
@@ -235,7 +238,7 @@ internal sealed class ValidatorContainers
         );
     }
 
-    /// <summary>In the pod's namespace.</summary>
+    /// <summary>Finds an object in the pod's namespace.</summary>
     private JsonObject? Find(ResourceType type, JsonObject pod, string? name) =>
         _store.List(type).Items.FirstOrDefault(item => item.Namespace == pod.Text("metadata", "namespace") && item.Name == name)?.Json;
 }

@@ -52,7 +52,7 @@ internal sealed class BootstrapController : IController
             && change.Object.Json.Text("spec", "nodeName") is { } node
         )
         {
-            // The kubelet mirrors a static pod anew, whoever deleted the mirror.
+            // The kubelet recreates a deleted mirror pod.
             _queue.Add(this, node);
         }
     }
@@ -70,7 +70,7 @@ internal sealed class BootstrapController : IController
             Ensure(BuiltInResources.Pods, System, name, BootstrapObjects.StaticPod(component, node, _options.Version.ToString()));
         }
 
-        // Only once: the config may have switched them off since.
+        // Create these only once, because the config may have disabled them since.
         if (_objects.Find(BuiltInResources.ServiceAccounts, System, "coredns") is null)
         {
             foreach (var name in _options.NetworkDaemonSets)
@@ -128,7 +128,7 @@ internal sealed class BootstrapController : IController
     }
 }
 
-/// <summary>The objects of a fresh Talos cluster, as small as they can be and still behave.</summary>
+/// <summary>Minimal but functional versions of the objects in a new Talos cluster.</summary>
 internal static class BootstrapObjects
 {
     private const string CoreDnsJson = """

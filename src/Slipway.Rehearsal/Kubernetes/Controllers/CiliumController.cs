@@ -7,9 +7,8 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// The part of the Cilium operator that others see: once one of its pods runs it registers the CRDs, and it marks each policy Valid
-/// or not.
-/// As in 1.16 it refuses a port that is a range in a string, and lets much pass that the agents would refuse.
+/// Simulates the visible behavior of the Cilium operator: once one of its pods runs, it registers the CRDs and sets each policy's Valid
+/// condition. Like Cilium 1.16, it rejects a port range written as a string, but accepts much that the agents would reject.
 /// </summary>
 internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue queue, TimeProvider time) : IController
 {
@@ -61,7 +60,7 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
             }
         }
 
-        // Policies that came while no operator ran are judged now.
+        // Validate the policies that were created while no operator was running.
         foreach (var type in s_policies.Select(objects.Store.Registry.Stored).OfType<ResourceType>())
         {
             foreach (var policy in objects.Store.List(type).Items)

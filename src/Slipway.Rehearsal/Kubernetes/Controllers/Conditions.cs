@@ -15,7 +15,7 @@ internal static class Conditions
             ? since
             : null;
 
-    /// <summary>Sets one condition in a status; lastTransitionTime moves only when the status word does.</summary>
+    /// <summary>Sets one condition in a status. lastTransitionTime changes only when the condition's status changes.</summary>
     public static void Set(JsonObject status, string type, string word, string reason, string message, DateTimeOffset now)
     {
         var list = status.EnsureList("conditions");

@@ -69,10 +69,10 @@ internal sealed class ControlPlane : IDisposable
     }
 }
 
-/// <summary>Level-triggered: notes keys when something changed, and later makes the world match for one key at a time.</summary>
+/// <summary>A level-triggered controller: it queues keys when objects change, and later reconciles one key at a time.</summary>
 internal interface IController
 {
-    /// <summary>Called under the store's gate: only queues.</summary>
+    /// <summary>Queues work for a change. It is called under the store's lock, so it must do nothing else.</summary>
     void Observe(StoreEvent change);
 
     /// <summary>Called by one thread at a time, at the due time.</summary>

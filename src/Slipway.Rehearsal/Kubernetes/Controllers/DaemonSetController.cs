@@ -6,7 +6,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>One pod on each node that fits; a changed template replaces maxUnavailable of them at a time.</summary>
+/// <summary>Runs one pod on each matching node. After a template change, replaces up to maxUnavailable pods at a time.</summary>
 internal sealed class DaemonSetController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods) : IController
 {
     private const string HashLabel = "controller-revision-hash";
@@ -75,7 +75,7 @@ internal sealed class DaemonSetController(ObjectAccess objects, WorkQueue queue,
         );
         var ready = mine.Count(WorkloadPods.IsReady);
 
-        // Those that are not ready cost nothing; of the others as many as may be missing.
+        // Unready pods can always be deleted. Ready pods are deleted only within maxUnavailable.
         var budget = allowed - (desired - ready);
         foreach (var pod in old.OrderBy(WorkloadPods.IsReady))
         {

@@ -6,7 +6,9 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>A ReplicaSet for each template; the newest grows and the others shrink inside maxSurge and maxUnavailable.</summary>
+/// <summary>
+/// Keeps a ReplicaSet for each template, and scales the newest up and the others down within maxSurge and maxUnavailable.
+/// </summary>
 internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue, TimeProvider time) : IController
 {
     private const string HashLabel = "pod-template-hash";
@@ -39,7 +41,7 @@ internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue
         var sets = objects.Owned(deployment.Uid, BuiltInResources.ReplicaSets);
         if (sets.FirstOrDefault(set => set.Json.Text("metadata", "labels", HashLabel) == hash) is not { } current)
         {
-            // Its appearance brings us back here.
+            // Creating the ReplicaSet triggers another reconcile.
             objects.Create(BuiltInResources.ReplicaSets, ns, NewReplicaSet(deployment, hash, Revision(sets) + 1));
             return;
         }
@@ -55,7 +57,7 @@ internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue
             .DefaultIfEmpty(0)
             .Max();
 
-    /// <summary>A rollback makes an old ReplicaSet the newest again.</summary>
+    /// <summary>Gives the current ReplicaSet the highest revision, which an old ReplicaSet needs after a rollback.</summary>
     private void Renumber(StoredObject deployment, StoredObject current, List<StoredObject> others)
     {
         var revision = Math.Max(Revision([current]), others.Count == 0 ? 1 : Revision(others) + 1)
@@ -77,7 +79,7 @@ internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue
         var unavailable = isRecreate ? wanted : WorkloadPods.Share(strategy.At("rollingUpdate", "maxUnavailable"), wanted, roundUp: false);
         var oldPods = others.Sum(Replicas);
 
-        // Only Recreate waits for pods that are on their way out (Kubernetes: pkg/controller/deployment/util, NewRSNewReplicas).
+        // Only Recreate waits for terminating pods (Kubernetes: pkg/controller/deployment/util, NewRSNewReplicas).
         var oldAlive = isRecreate ? others.Sum(set => Math.Max(Replicas(set), Status(set, "replicas"))) : oldPods;
         var target = Math.Clamp(wanted + surge - oldAlive, Math.Min(Replicas(current), wanted), wanted);
         SetReplicas(current, target);

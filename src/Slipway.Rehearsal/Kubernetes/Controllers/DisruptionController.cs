@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>The status of PodDisruptionBudgets, as people look at it. Evictions count for themselves.</summary>
+/// <summary>Maintains the displayed status of PodDisruptionBudgets. Evictions compute their own counts.</summary>
 internal sealed class DisruptionController(ObjectAccess objects, WorkQueue queue) : IController
 {
     public void Observe(StoreEvent change)

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>Deletes what belonged to something that is gone (background), or before it goes (foreground).</summary>
+/// <summary>Deletes dependents after their owner is gone (background) or before it is removed (foreground).</summary>
 internal sealed class GarbageCollector(ObjectAccess objects, WorkQueue queue) : IController
 {
     private const string Foreground = "foreground:";

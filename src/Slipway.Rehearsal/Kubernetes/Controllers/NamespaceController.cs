@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>A namespace gets its default ServiceAccount; one that is being deleted is emptied and then removed.</summary>
+/// <summary>Creates each namespace's default ServiceAccount, and empties a terminating namespace before removing it.</summary>
 internal sealed class NamespaceController(ObjectAccess objects, WorkQueue queue) : IController
 {
     private static readonly TimeSpan s_again = TimeSpan.FromMilliseconds(500);

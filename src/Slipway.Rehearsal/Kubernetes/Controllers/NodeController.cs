@@ -9,21 +9,21 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// Kubelets' registration and heartbeats, and what the node lifecycle controller makes of them: a Node is Ready while its machine is up and
-/// a CNI has written its config (the pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> has run there).
+/// Simulates kubelet registration, heartbeats and the node lifecycle controller. A Node is Ready while its machine is up and a CNI has
+/// written its config, which means that a pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> has run there.
 /// </summary>
 internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, KubernetesApiOptions options, PodIndex pods) : IController
 {
     /// <summary>kube-controller-manager's node-monitor-grace-period was 40 s up to 1.31 and is 50 s since.</summary>
     private static readonly TimeSpan s_gracePeriod = TimeSpan.FromSeconds(50);
 
-    /// <summary>From the agent's start to its CNI configuration and the kubelet's next look at it.</summary>
+    /// <summary>The time from the agent's start until it has written its CNI config and the kubelet has noticed.</summary>
     private static readonly TimeSpan s_networkDelay = TimeSpan.FromSeconds(2);
 
     private const string NotReadyTaint = "node.kubernetes.io/not-ready";
     private const string UnreachableTaint = "node.kubernetes.io/unreachable";
 
-    /// <summary>Guarded by the store's gate. Observers run under that and look here, so a lock of its own could deadlock with it.</summary>
+    /// <summary>Guarded by the store's lock. Observers read this while holding that lock, so a separate lock could deadlock.</summary>
     private readonly Dictionary<string, NodeState> _states = new(StringComparer.Ordinal);
 
     public event Action<string, bool>? ReadyChanged;
@@ -47,7 +47,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             }
             else
             {
-                // A Node that is Ready in the store was so before the API server went away.
+                // A Node that is already Ready in the store stays Ready across an API server outage.
                 var isReady = objects.Find(BuiltInResources.Nodes, "", kubelet.Name) is { } node && Conditions.IsTrue(node.Json, "Ready");
                 _states[kubelet.Name] = new NodeState(kubelet, PodNetwork(_states.Count)) { HasNetwork = isReady, WasReady = isReady };
             }
@@ -71,7 +71,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     {
         if (Find(name) is { IsUp: false } state)
         {
-            // A machine that is back within the grace period was never seen to be unready, yet has to hear that it is ready.
+            // A machine that returns within the grace period was never marked NotReady, but must still get the ready notification.
             state.WasReady = false;
             state.Boot++;
             state.IsUp = true;
@@ -104,7 +104,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             queue.Add(this, node, s_networkDelay);
         }
 
-        // Talos tries a refused update again, which succeeds once somebody else has set the taints.
+        // Talos retries a rejected update, which succeeds once another client has set the taints.
         if (
             change.StorageKey == BuiltInResources.Nodes.StorageKey
             && (change.Change == StoreChange.Deleted || Find(change.Object.Name) is { IsRefused: true })
@@ -202,7 +202,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         NodeStatus.Write(node.Ensure("status"), state, isLost, options);
     }
 
-    /// <summary>Whether NodeRestriction keeps a node from this change of itself.</summary>
+    /// <summary>True if the NodeRestriction admission plugin forbids a node to make this change to itself.</summary>
     private static bool IsRestricted(JsonObject node, JsonObject wanted) =>
         !ListTaints(node).SequenceEqual(ListTaints(wanted))
         || wanted["metadata"]!["labels"]!

@@ -6,7 +6,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// The heartbeats of kubelets. They are sent only while somebody lists the leases: a timer that never ends would keep virtual time leaping.
+/// Renews the kubelets' Leases, but only after a client lists them. A repeating timer would make virtual time advance forever.
 /// </summary>
 internal sealed class NodeLeases(ObjectAccess objects, WorkQueue queue, TimeProvider time, NodeController nodes) : IController
 {

@@ -12,10 +12,10 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
 
     public bool IsUp { get; set; } = true;
 
-    /// <summary>A kubelet registers when it starts, and not again when somebody deletes its Node.</summary>
+    /// <summary>True while registration is pending. A kubelet registers only at startup, not when its Node is deleted.</summary>
     public bool Registers { get; set; } = true;
 
-    /// <summary>Counts boots: pods that were started in an earlier one have to start again.</summary>
+    /// <summary>The boot count. Pods that started in an earlier boot must start again.</summary>
     public int Boot { get; set; } = 1;
 
     /// <summary>A CNI configuration has been written. It outlives the agent's pod, and up to Talos 1.13 a reboot, but not a wipe.</summary>
@@ -24,7 +24,9 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>The machine's boot in which the kubelet last started.</summary>
     public string? BootId { get; set; } = kubelet.BootId?.Invoke();
 
-    /// <summary>True from a boot without a CNI config until a CNI's pod starts. That pod still has its status of the last boot.</summary>
+    /// <summary>
+    /// True from a boot without a CNI config until a CNI pod starts. Until then, that pod's status is left over from the previous boot.
+    /// </summary>
     public bool AwaitsCniPod { get; set; }
 
     /// <summary>The API server has refused Talos' last update of the Node.</summary>
@@ -35,6 +37,6 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>Pod addresses given out so far.</summary>
     public int NextPodAddress { get; set; }
 
-    /// <summary>The last Ready that was announced.</summary>
+    /// <summary>The last readiness that was announced.</summary>
     public bool WasReady { get; set; }
 }

@@ -3,7 +3,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>The status of a Node as its kubelet, or for a lost one the node lifecycle controller, writes it.</summary>
+/// <summary>Writes a Node's status as its kubelet does, or as the node lifecycle controller does for an unreachable node.</summary>
 internal static class NodeStatus
 {
     public static void Write(JsonObject status, NodeState state, bool isLost, KubernetesApiOptions options)

@@ -8,7 +8,8 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// Object operations for controllers. Status goes straight into the store, without owners of fields: nobody applies a status here.
+/// Object operations for controllers. Status is written directly to the store without field managers, because no client applies a status
+/// here.
 /// </summary>
 internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {
@@ -18,7 +19,7 @@ internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, O
 
     public StoredObject? Find(ResourceType type, string ns, string name) => Store.Find(type, ns, name);
 
-    /// <summary>Dependents of that kind which are under control of the owner.</summary>
+    /// <summary>Returns the owner's dependents of the given type.</summary>
     public IReadOnlyList<StoredObject> Owned(string ownerUid, ResourceType type) =>
         [.. Store.DependentsOf(ownerUid).Where(pair => pair.StorageKey == type.StorageKey).Select(pair => pair.Object)];
 
@@ -30,11 +31,11 @@ internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, O
         }
         catch (ApiException error) when (error.Reason is "AlreadyExists" or "NotFound" or "Forbidden")
         {
-            // Somebody was faster, or the namespace is going away: the next look at the world decides again.
+            // The object already exists or its namespace is terminating; the next reconcile reevaluates it.
         }
     }
 
-    /// <summary>Changes a copy of the object and stores it if it differs. Nothing when the object is gone.</summary>
+    /// <summary>Changes a copy of the object and stores it if it differs. Does nothing if the object is gone.</summary>
     public void Change(ResourceType type, string ns, string name, Action<JsonObject> change)
     {
         lock (Store.Gate)
@@ -62,7 +63,7 @@ internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, O
         }
         catch (ApiException error) when (error.Reason is "NotFound" or "Conflict")
         {
-            // Gone already, or another object of that name.
+            // The object is already gone, or was replaced by another with the same name.
         }
     }
 

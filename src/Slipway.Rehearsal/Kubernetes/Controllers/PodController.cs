@@ -7,7 +7,9 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>The scheduler and the kubelets' part in the life of a pod: onto a node, running, ready, again after a reboot, gone.</summary>
+/// <summary>
+/// Simulates the scheduler's and kubelets' part of the pod lifecycle: scheduling, startup, readiness, restart after a reboot, and removal.
+/// </summary>
 internal sealed class PodController(
     ObjectAccess objects,
     WorkQueue queue,
@@ -17,10 +19,10 @@ internal sealed class PodController(
     IContainers containers
 ) : IController
 {
-    /// <summary>Pulling, creating and probing, all together.</summary>
+    /// <summary>The total time to pull the image, create the container and pass its probes.</summary>
     private static readonly TimeSpan s_startTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>Measured on real Talos: Cilium's agent is ready this much later than its rebooted Node.</summary>
+    /// <summary>The delay between a rebooted Node becoming Ready and Cilium's agent becoming ready, measured on real Talos.</summary>
     private static readonly TimeSpan s_agentRestartTime = TimeSpan.FromSeconds(12);
 
     /// <summary>How long pods outlive their deleted node (Kubernetes: pkg/controller/podgc, quarantineTime).</summary>
@@ -166,7 +168,10 @@ internal sealed class PodController(
             .Select(pod => objects.Find(BuiltInResources.Pods, pod.Namespace, pod.Name))
             .Any(pod => pod is not null && App(pod) == "cilium" && Conditions.IsTrue(pod.Json, "Ready"));
 
-    /// <summary>A pod with an address of its own gets it from the agent.</summary>
+    /// <summary>
+    /// Returns how long a pod takes to start after a reboot. Pods outside the host network wait for the Cilium agent to assign their
+    /// address.
+    /// </summary>
     private static TimeSpan TimeAfterReboot(StoredObject pod) =>
         App(pod) == "cilium" ? s_agentRestartTime
         : pod.Json.Flag("spec", "hostNetwork") ? s_startTime
@@ -194,7 +199,7 @@ internal sealed class PodController(
     {
         if (node is { IsUp: false })
         {
-            // Nobody is there to confirm: the pod stays Terminating until the node is back, or a deletion without grace.
+            // No kubelet can confirm the stop, so the pod stays Terminating until the node returns or the pod is force-deleted.
             return;
         }
 
@@ -277,11 +282,15 @@ internal sealed class PodController(
             .Where(pod => pod.Text("status", "phase") is not ("Succeeded" or "Failed"))
             .Select(pod => pod.At("spec"));
 
-    /// <summary>Required anti-affinity by hostname: at most one such pod a node. Other topologies are not looked at.</summary>
+    /// <summary>
+    /// Checks required anti-affinity by hostname, and returns the reason if it excludes the node. Other topology keys are ignored.
+    /// </summary>
     private string? Repelled(StoredObject pod, string node) =>
         AntiAffinity(pod, "required").Any(term => HasMatch(term, pod, node)) ? "node(s) didn't match pod anti-affinity rules" : null;
 
-    /// <summary>The lowest wins: first a node without pods that this one would rather avoid, then the emptier one.</summary>
+    /// <summary>
+    /// Ranks a node for a pod; the lowest rank wins. Preferred anti-affinity counts first, then the number of pods on the node.
+    /// </summary>
     private (bool, int) Rank(StoredObject pod, string node) =>
         (AntiAffinity(pod, "preferred").Any(term => HasMatch(term["podAffinityTerm"], pod, node)), index.On(node).Count);
 
@@ -299,7 +308,7 @@ internal sealed class PodController(
             );
 
     private Run RunOf(StoredObject pod, NodeState? node) =>
-        // A pod that is Ready and that we have not started ran before the API server went away.
+        // An unknown pod that is already Ready was started before an API server outage.
         _runs.GetOrAdd(pod.Uid, _ => new Run { Boot = node?.Boot ?? 0, IsStarted = Conditions.IsTrue(pod.Json, "Ready") });
 
     private sealed class Run

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>Which pods are on a node, kept as they come and go so that nobody has to search all pods.</summary>
+/// <summary>An incrementally updated index of pods by node, which avoids scanning all pods.</summary>
 internal sealed class PodIndex : IController
 {
     private static readonly StringComparer s_text = StringComparer.Ordinal;

@@ -9,7 +9,7 @@ internal static class PodRequests
 {
     private static readonly string[] s_resources = ["cpu", "memory", "hugepages-1Gi", "hugepages-2Mi"];
 
-    /// <summary>The resources that the node lacks for the pod, in the scheduler's words; empty when the pod fits.</summary>
+    /// <summary>Returns the scheduler's message for each resource that the node lacks; empty when the pod fits.</summary>
     /// <param name="others">The specs of the pods on the node that have not ended.</param>
     public static IEnumerable<string> Shortages(JsonNode? podSpec, JsonObject node, IEnumerable<JsonNode?> others) =>
         s_resources
@@ -19,7 +19,10 @@ internal static class PodRequests
             )
             .Select(resource => $"Insufficient {resource}");
 
-    /// <summary>Init containers run one at a time, before the others. Sidecars (init containers that restart) keep running.</summary>
+    /// <summary>
+    /// Returns a pod's effective request. Init containers run one at a time before the others, but sidecars (init containers that restart)
+    /// keep running.
+    /// </summary>
     private static decimal Request(JsonNode? podSpec, string resource)
     {
         var sidecars = 0m;
@@ -36,7 +39,7 @@ internal static class PodRequests
             Quantity(container.At("resources", "requests", resource) ?? container.At("resources", "limits", resource));
     }
 
-    /// <summary>As Kubernetes writes numbers: <c>500m</c>, <c>4</c>, <c>64Gi</c>.</summary>
+    /// <summary>Parses a Kubernetes quantity, such as <c>500m</c>, <c>4</c> or <c>64Gi</c>.</summary>
     public static decimal Quantity(JsonNode? value)
     {
         var text = value is null ? "0" : value.Text() ?? value.ToJsonString();

@@ -5,7 +5,9 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>Kubelet starts a pod only when the objects and keys behind its volumes and variables are there.</summary>
+/// <summary>
+/// Checks that the objects and keys referenced by a pod's volumes and variables exist, which the kubelet requires to start the pod.
+/// </summary>
 internal sealed class PodSources(ObjectAccess objects, StoredObject pod)
 {
     /// <summary>A real cluster puts this ConfigMap into every namespace.</summary>
@@ -18,7 +20,9 @@ internal sealed class PodSources(ObjectAccess objects, StoredObject pod)
         || storageKey == BuiltInResources.ConfigMaps.StorageKey
         || storageKey == s_claims.StorageKey;
 
-    /// <summary>For a volume that cannot be mounted, a pod's status tells nothing but that containers are being created.</summary>
+    /// <summary>
+    /// Returns why the pod cannot start, or null. A volume that cannot be mounted shows only as ContainerCreating, without a message.
+    /// </summary>
     public (string Reason, string? Message)? FindProblem()
     {
         var volumes =

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>The status of a pod at the stations of its life.</summary>
+/// <summary>Writes the status of a pod at each stage of its lifecycle.</summary>
 internal static class PodStatus
 {
     public const string CrashLoop = "CrashLoopBackOff";
@@ -24,7 +24,7 @@ internal static class PodStatus
         SetContainers(status, pod, isReady: false, isRestart: false, "waiting", new() { ["reason"] = reason, ["message"] = message });
         foreach (var container in status.Items("containerStatuses").Where(_ => reason == CrashLoop))
         {
-            // The first quick restarts are not played.
+            // The first quick restarts are not simulated.
             container["restartCount"] = 3;
             container["lastState"] = new JsonObject { ["terminated"] = new JsonObject { ["exitCode"] = 1 } };
         }

@@ -6,9 +6,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>Whether a pod may run on a node: nodeSelector, required node affinity and taints.</summary>
 internal static class Scheduling
 {
-    /// <summary>
-    /// Taints that pods of a DaemonSet tolerate without saying so (Kubernetes docs: "DaemonSet", taints and tolerations).
-    /// </summary>
+    /// <summary>Taints that DaemonSet pods tolerate implicitly (Kubernetes docs: "DaemonSet", taints and tolerations).</summary>
     private static readonly string[] s_daemonTolerations =
     [
         "node.kubernetes.io/not-ready",
@@ -19,7 +17,7 @@ internal static class Scheduling
         "node.kubernetes.io/unschedulable",
     ];
 
-    /// <summary>Null when it fits, else the reason in the scheduler's words.</summary>
+    /// <summary>Returns the scheduler's reason why the pod does not fit the node; null if it fits.</summary>
     public static string? Misfit(JsonNode? podSpec, JsonObject node, bool isDaemon)
     {
         if (!node.HasLabels(podSpec.At("nodeSelector")) || !MatchesAffinity(podSpec, node))
@@ -27,8 +25,8 @@ internal static class Scheduling
             return "node(s) didn't match Pod's node affinity/selector";
         }
 
-        // The cordon is a taint like others (Kubernetes: pkg/scheduler/framework/plugins/nodeunschedulable): a pod that tolerates
-        // everything comes back to the very node.
+        // A cordon acts as an ordinary taint, so a pod that tolerates everything returns to the cordoned node (Kubernetes:
+        // pkg/scheduler/framework/plugins/nodeunschedulable).
         if (
             node.Flag("spec", "unschedulable")
             && !Tolerates(podSpec, new JsonObject { ["key"] = "node.kubernetes.io/unschedulable", ["effect"] = "NoSchedule" }, isDaemon)

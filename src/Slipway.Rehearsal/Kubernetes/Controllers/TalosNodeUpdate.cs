@@ -4,8 +4,9 @@ using Slipway.Rehearsal.Kubernetes.Json;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// The one request in which Talos gives its Node the labels and taints of the machine config (Talos:
-/// internal/app/machined/pkg/controllers/k8s/node_apply.go). A worker sends it as the node, so NodeRestriction may refuse all of it.
+/// Simulates the single request in which Talos applies the machine config's labels and taints to its Node (Talos:
+/// internal/app/machined/pkg/controllers/k8s/node_apply.go). A worker authenticates as the node, so NodeRestriction may reject the whole
+/// request.
 /// </summary>
 internal static class TalosNodeUpdate
 {
@@ -46,7 +47,7 @@ internal static class TalosNodeUpdate
             }
             : new() { ["key"] = key, ["effect"] = text.TrimStart(':') };
 
-    /// <summary>Talos leaves alone a taint of the same key that somebody else has set to another value.</summary>
+    /// <summary>Applies the taints. Talos does not overwrite a taint whose key another client has set to a different value.</summary>
     private static void SetTaints(JsonObject node, Dictionary<string, string> wanted)
     {
         var owned = new SortedSet<string>(

@@ -1,8 +1,8 @@
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// Work of all controllers in order of its due time on the rehearsal's clock, which comes in ticks of a tenth of a second: the same work
-/// asked for twice in one tick is done once, so that five hundred pods that start in one moment make one status update.
+/// Runs the work of all controllers in order of its due time on the rehearsal's clock. Due times are rounded to 100 ms ticks and duplicates
+/// within a tick are merged, so 500 pods that start together cause one status update.
 /// </summary>
 internal sealed class WorkQueue : IDisposable
 {
@@ -29,7 +29,7 @@ internal sealed class WorkQueue : IDisposable
         _timer = time.CreateTimer(_ => Work(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>The last exception that a controller let go: a bug of ours, never a state of the cluster.</summary>
+    /// <summary>The last unhandled exception from a controller. It always indicates a bug in the simulator, not a cluster state.</summary>
     public Exception? Failure { get; private set; }
 
     public bool IsPaused
@@ -96,7 +96,7 @@ internal sealed class WorkQueue : IDisposable
                 {
                     controller.Reconcile(key);
                 }
-                // On a timer's thread an exception ends the process; a controller tries again, and tests look at the failure.
+                // An exception on a timer thread would end the process. Retry instead, and record the failure for tests.
 #pragma warning disable CA1031
                 catch (Exception error)
 #pragma warning restore CA1031

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>As many pods as asked for.</summary>
+/// <summary>Maintains the requested number of pods for each ReplicaSet.</summary>
 internal sealed class ReplicaSetController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods) : IController
 {
     public void Observe(StoreEvent change) => queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.ReplicaSets));
@@ -31,7 +31,7 @@ internal sealed class ReplicaSetController(ObjectAccess objects, WorkQueue queue
             refusal = pods.Create(set);
         }
 
-        // Those that are being deleted still occupy their node, so the Deployment has to see them.
+        // Include terminating pods, which still occupy their node, so that the Deployment sees them.
         var all = pods.Render(set);
         var ready = all.Count(WorkloadPods.IsReady);
         objects.ChangeStatus(BuiltInResources.ReplicaSets, set, status =>
@@ -47,8 +47,8 @@ internal sealed class ReplicaSetController(ObjectAccess objects, WorkQueue queue
 }
 
 /// <summary>
-/// Pods with numbers, one after the other: the next comes when those before it are ready, and a new one with an old name only when the old
-/// one is gone. Claims for volumes are not made.
+/// Creates numbered pods in order. Each pod waits until its predecessors are ready, and a name is reused only after the old pod is gone.
+/// Volume claims are not created.
 /// </summary>
 internal sealed class StatefulSetController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods) : IController
 {

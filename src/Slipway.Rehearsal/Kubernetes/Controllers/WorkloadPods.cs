@@ -8,8 +8,8 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// Pods made from the template of a workload that owns them. They go straight into the store: thousands of them have no field owners to
-/// keep.
+/// Creates pods from the template of their owning workload. They are written directly to the store, which avoids tracking field managers
+/// for thousands of pods.
 /// </summary>
 internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, TimeProvider time)
 {
@@ -27,7 +27,7 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
     {
         if (change.StorageKey == BuiltInResources.Namespaces.StorageKey)
         {
-            // The namespace may refuse their pods no longer, or from now on.
+            // A namespace change may alter which pods PodSecurity admits.
             return objects.Store.List(type).Items.Where(owner => owner.Namespace == change.Object.Name).Select(ObjectKey.Create);
         }
 
@@ -39,9 +39,9 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
         return change.StorageKey == BuiltInResources.Pods.StorageKey && OwnerKey(change.Object, type.Kind) is { } key ? [key] : [];
     }
 
-    /// <param name="node">Bound at once, as pods of a DaemonSet are; empty for the scheduler to decide.</param>
-    /// <param name="name">Null for one that nobody has.</param>
-    /// <returns>Why the namespace takes no such pod; null when it was made.</returns>
+    /// <param name="node">The node to bind the pod to immediately, as for a DaemonSet; empty to let the scheduler decide.</param>
+    /// <param name="name">The pod's name; null to generate an unused name.</param>
+    /// <returns>Why the pod was rejected; null if it was created.</returns>
     public string? Create(StoredObject owner, string node = "", string? hashLabel = null, string? hash = null, string? name = null)
     {
         var template = owner.Json.At("spec", "template");
@@ -110,7 +110,7 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
         }
     }
 
-    // Five letters collide about once in a hundred sets of five hundred pods.
+    // Retry on a collision: five-letter suffixes collide in about 1% of sets of 500 pods.
     private string FreeName(StoredObject owner)
     {
         string name;

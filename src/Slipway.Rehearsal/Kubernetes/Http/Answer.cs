@@ -6,7 +6,7 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Writes answers: always JSON, which every client takes whatever else it would like.</summary>
+/// <summary>Writes HTTP responses. Objects are always sent as JSON, which every client accepts even if it prefers another format.</summary>
 internal static class Answer
 {
     public static Task JsonAsync(HttpContext http, int code, JsonNode json, string contentType = "application/json") =>
@@ -53,7 +53,7 @@ internal static class Answer
             },
         };
 
-    /// <summary>A list around objects that are serialised already.</summary>
+    /// <summary>Wraps already serialized objects in a list.</summary>
     public static byte[] List(string apiVersion, string kind, JsonObject metadata, IEnumerable<ReadOnlyMemory<byte>> items)
     {
         var buffer = new MemoryStream();

@@ -15,7 +15,7 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Kestrel with TLS. It can pretend that nobody is there: connections are then cut before TLS begins.</summary>
+/// <summary>A Kestrel server with TLS. It can simulate an outage by closing connections before the TLS handshake.</summary>
 internal sealed class ApiListener : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, ConnectionContext> _connections = new();
@@ -39,7 +39,7 @@ internal sealed class ApiListener : IAsyncDisposable
             .ConfigureKestrel(kestrel =>
             {
                 kestrel.AddServerHeader = false;
-                // A command for a pod travels in the URL. The real server takes 1 MB there, and Kestrel 8 KB by default.
+                // Exec commands are passed in the URL. The real server accepts 1 MB there, but Kestrel only 8 KB by default.
                 kestrel.Limits.MaxRequestLineSize = 64 * 1024;
                 kestrel.Limits.MaxRequestBodySize = 8 * 1024 * 1024;
                 kestrel.Limits.MinRequestBodyDataRate = null;
@@ -93,7 +93,7 @@ internal sealed class ApiListener : IAsyncDisposable
         CancellationToken cancellationToken
     ) => StartAsync(listen, certificate, clientCa, handler, null, cancellationToken);
 
-    /// <param name="sockets">Supplies the connections in place of a socket of its own.</param>
+    /// <param name="sockets">Supplies the connections; null to listen on a dedicated socket.</param>
     public static async Task<ApiListener> StartAsync(
         IPEndPoint listen,
         X509Certificate2 certificate,
@@ -112,7 +112,7 @@ internal sealed class ApiListener : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Watches hold their connections open for minutes: nobody waits for them.
+        // Abort connections instead of waiting, because watches keep them open for minutes.
         Available = false;
         using var now = new CancellationTokenSource();
         await now.CancelAsync();
@@ -125,7 +125,7 @@ internal sealed class ApiListener : IAsyncDisposable
         {
             ServerCertificate = certificate,
             SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            // As in a real API server, a bad client certificate is an answer (401) and not a failed handshake.
+            // As in a real API server, an invalid client certificate gets a 401 response instead of failing the handshake.
             ClientCertificateMode = ClientCertificateMode.AllowCertificate,
             ClientCertificateValidation = (_, _, _) => true,
         };

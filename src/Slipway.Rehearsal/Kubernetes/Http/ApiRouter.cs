@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Every request comes through here: authentication, routing, and a Status object for whatever goes wrong.</summary>
+/// <summary>The entry point for all requests: authenticates, routes, and converts errors to Status objects.</summary>
 internal sealed class ApiRouter(
     KubernetesStore store,
     ReadEndpoint reader,
@@ -33,7 +33,7 @@ internal sealed class ApiRouter(
         }
         catch (Exception error) when (error is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested)
         {
-            // The client has left: nobody to answer.
+            // The client disconnected, so no response is needed.
         }
         catch (Exception error) when (!http.Response.HasStarted)
         {
@@ -66,7 +66,7 @@ internal sealed class ApiRouter(
 
     private async Task RouteAsync(HttpContext http)
     {
-        // One registry for the whole request: a CRD that comes meanwhile is for the next one.
+        // Use one registry for the whole request; a CRD created meanwhile applies from the next request.
         var registry = store.Registry;
         var path = http.Request.Path.Value!;
         if (path is "/openapi/v3" or "/openapi/v3/")

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Kestrel's transport for an API whose addresses come and go. Kestrel's own listens on a fixed list.</summary>
+/// <summary>A Kestrel transport whose listening addresses can change at run time. Kestrel's default transport uses a fixed list.</summary>
 internal sealed class ApiSockets : IConnectionListenerFactory, IConnectionListener
 {
     private readonly Lock _gate = new();
@@ -79,7 +79,7 @@ internal sealed class ApiSockets : IConnectionListenerFactory, IConnectionListen
             }
             catch (Exception error) when (error is SocketException or ObjectDisposedException)
             {
-                // The address was taken away, or one client has given up.
+                // The address was removed, or a client aborted its connection.
             }
         }
     }

@@ -14,14 +14,14 @@ internal sealed class ClientCertificates(X509Certificate2 ca)
 
     private static readonly ClaimsPrincipal s_refused = new(new ClaimsIdentity());
 
-    // A chain is built once a connection, which hands out the same certificate object for each of its requests.
+    // Caches the user so that the chain is built once per connection. All requests on a connection share one certificate object.
     private readonly ConditionalWeakTable<X509Certificate2, ClaimsPrincipal> _known = [];
 
     public ClaimsPrincipal UserOf(HttpContext http) =>
         http.Connection.ClientCertificate is { } certificate ? _known.GetValue(certificate, Verify) : s_anonymous;
 
     /// <summary>
-    /// True for a certificate that is expired or another CA's: a client that presents it gets no answer, not even those that strangers get.
+    /// True for a certificate that is expired or from another CA. Such a client is rejected even on paths that allow anonymous access.
     /// </summary>
     public static bool IsRefused(HttpContext http) => ReferenceEquals(http.User, s_refused);
 

@@ -5,12 +5,14 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>/api and /apis, in the aggregated form (apidiscovery.k8s.io/v2) for who asks for it and in the plain one else.</summary>
+/// <summary>
+/// Serves /api and /apis: in the aggregated form (apidiscovery.k8s.io/v2) if the client asks for it, and otherwise in the legacy form.
+/// </summary>
 internal static class DiscoveryEndpoint
 {
     private const string Aggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-    /// <returns>Null when the path is none of discovery's.</returns>
+    /// <returns>Null if the path is not a discovery path.</returns>
     public static (JsonObject Json, string ContentType)? Answer(HttpContext http, ResourceRegistry registry)
     {
         var parts = http.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -134,7 +136,7 @@ internal static class DiscoveryEndpoint
         return row;
     }
 
-    // The group of Eviction is how kubectl drain learns that it can evict and need not delete.
+    // kubectl drain uses the group of Eviction to detect that it can evict pods instead of deleting them.
     private static JsonObject SubresourceRow(
         ResourceType type,
         (string Name, string Group, string Version, string Kind, string[] Verbs) sub

@@ -39,7 +39,7 @@ internal sealed class ExecChannels : IAsyncDisposable
         return new ExecChannels(await http.WebSockets.AcceptWebSocketAsync(protocol), http.RequestAborted);
     }
 
-    /// <param name="answer">Null when there is no such program: runc's error message then.</param>
+    /// <param name="answer">The command's result; null if the program does not exist, which sends runc's error message.</param>
     public async Task EndAsync(string program, CommandAnswer? answer, CancellationToken cancellationToken)
     {
         await SendAsync(Output, answer?.Output ?? "", cancellationToken);

@@ -6,7 +6,7 @@ using Slipway.Rehearsal.Kubernetes.Tables;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>The shape in which a client asked for objects: whole, metadata only, or as a table for people.</summary>
+/// <summary>Formats objects as the client requested: complete, metadata only, or as a table.</summary>
 internal sealed class ObjectView(ResourceRequest request, TimeProvider time)
 {
     private readonly ResourceType _type = request.Type;

@@ -5,8 +5,8 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>
-/// OpenAPI v3 per group version: every kind by name, each an open object. helm and kubectl need the documents to be there and to say that
-/// patch takes <c>dryRun</c> and <c>fieldValidation</c>; they leave field checks to the server's strict decoding.
+/// Serves OpenAPI v3 per group version, listing each kind as an object that allows any field. helm and kubectl need these documents to
+/// exist and to declare <c>dryRun</c> and <c>fieldValidation</c> for patch. They then leave field checks to the server's strict decoding.
 /// </summary>
 internal static class OpenApiEndpoint
 {

@@ -34,7 +34,7 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
             throw ApiException.BadRequest("Upgrade request required");
         }
 
-        // Only the kubelet knows this, and it is asked only for a request that may be upgraded.
+        // Check this after the upgrade check, because a real API server contacts the kubelet only for a request that can be upgraded.
         pod = Running(request, request.Name);
         await using var channels = await ExecChannels.AcceptAsync(request.Http);
         var answer = await containers.RunAsync(pod, new ContainerCommand(container, words, channels.Input), request.Http.RequestAborted);

@@ -4,9 +4,9 @@ using Google.Protobuf;
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>
-/// Kubernetes protobuf as helm and typed Go clients post it: the bytes <c>k8s\0</c>, a runtime.Unknown {1 typeMeta {1 apiVersion, 2 kind},
-/// 2 raw}, and the object in raw. Known are what helm keeps (Secret, ConfigMap, Namespace), DeleteOptions, Eviction and the reviews; the
-/// field numbers are those of the generated.proto files in k8s.io/api and k8s.io/apimachinery.
+/// Decodes Kubernetes protobuf as helm and typed Go clients send it: the bytes <c>k8s\0</c>, then a runtime.Unknown {1 typeMeta {1
+/// apiVersion, 2 kind}, 2 raw} with the object in raw. Supports the kinds that helm stores (Secret, ConfigMap, Namespace), DeleteOptions,
+/// Eviction and the reviews. Field numbers come from the generated.proto files in k8s.io/api and k8s.io/apimachinery.
 /// </summary>
 internal static class ProtobufBody
 {
@@ -24,7 +24,7 @@ internal static class ProtobufBody
         [7] = Flag("blockOwnerDeletion"),
     };
 
-    // Times, generation and managed fields are the server's own.
+    // Timestamps, generation and managed fields are skipped, because the server sets them.
     private static readonly Dictionary<int, Field> s_metadata = new()
     {
         [1] = Text("name"),
@@ -64,7 +64,7 @@ internal static class ProtobufBody
         [4] = Flag("immutable"),
     };
 
-    // spec and status of a Namespace are the server's own.
+    // A Namespace's spec and status are skipped, because the server sets them.
     private static readonly Dictionary<int, Field> s_namespace = new() { [1] = Message("metadata", s_metadata) };
 
     private static readonly Dictionary<int, Field> s_eviction = new()
@@ -78,7 +78,7 @@ internal static class ProtobufBody
 
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
-    /// <exception cref="ApiException">415 for another kind, 400 for bytes that are no such message.</exception>
+    /// <exception cref="ApiException">415 for an unsupported kind, or 400 for a malformed message.</exception>
     public static JsonObject Read(byte[] body)
     {
         if (!body.AsSpan().StartsWith(Magic))
@@ -134,7 +134,7 @@ internal static class ProtobufBody
         return json;
     }
 
-    // Go writes empty strings too; as JSON they are absent.
+    // Go also encodes empty strings, which the JSON form omits.
     private static Field Text(string name) =>
         (json, input) =>
         {

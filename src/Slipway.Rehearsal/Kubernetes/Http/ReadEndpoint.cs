@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>get and list.</summary>
+/// <summary>Handles get and list requests.</summary>
 internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time, Action<ResourceType> listed)
 {
     public async Task GetAsync(ResourceRequest request)
@@ -50,7 +50,8 @@ internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time, Act
     }
 
     /// <summary>
-    /// Where the page before ended. Objects made since then may show up, which a real server hides by reading an old revision.
+    /// Decodes a continue token to the last object of the previous page. Objects created since may appear, which a real server prevents by
+    /// reading an old revision.
     /// </summary>
     private static (string Namespace, string Name) Position(string token)
     {

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>A request below a resource: <c>/apis/apps/v1/namespaces/NS/deployments/NAME/status</c>, taken apart.</summary>
+/// <summary>A parsed resource request, such as <c>/apis/apps/v1/namespaces/NS/deployments/NAME/status</c>.</summary>
 internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, string Namespace, string Name, string Subresource)
 {
     /// <summary>The path after a proxying subresource: <c>metrics</c> in <c>pods/x:9962/proxy/metrics</c>.</summary>
@@ -33,7 +33,7 @@ internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, stri
 
     public Selector Selector()
     {
-        // A watch or list of one name is written either way.
+        // A watch or list can select one object either by path or by field selector.
         var fields = Query("fieldSelector");
         return Kubernetes.Http.Selector.Parse(Query("labelSelector"), Name.Length == 0 ? fields : $"metadata.name={Name},{fields}");
     }

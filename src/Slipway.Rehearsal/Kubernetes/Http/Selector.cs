@@ -72,7 +72,7 @@ internal sealed partial class Selector
         return json => (Value(json.At(path)) == wanted) == isEqual;
     }
 
-    // An absent field compares as empty: kubectl asks for spec.nodeName= and means the unscheduled.
+    // An absent field compares as empty, because kubectl selects unscheduled pods with "spec.nodeName=".
     private static string Value(JsonNode? node) => node is null ? "" : node.Text() ?? node.ToJsonString();
 
     private static IEnumerable<string> SplitOutsideParentheses(string text) =>

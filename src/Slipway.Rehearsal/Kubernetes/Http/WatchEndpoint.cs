@@ -7,8 +7,8 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>
-/// A watch: JSON events, one a line, until the client leaves or its timeoutSeconds are over. These seconds, and the bookmarks each minute,
-/// are the client's own time and not the rehearsal's.
+/// Streams watch events as JSON lines until the client disconnects or timeoutSeconds expires. The timeout and the bookmarks, sent every
+/// minute, use the client's time instead of the rehearsal's clock.
 /// </summary>
 internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, TimeProvider wireTime)
 {
@@ -49,13 +49,13 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
                 await WriteAsync(request, "BOOKMARK", Bookmark(request, watch.Revision, isInitialEnd: true));
             }
 
-            // Headers must be seen even when there is nothing to tell yet.
+            // Flush so that the client receives the headers even if there are no events yet.
             await request.Http.Response.Body.FlushAsync(ended.Token);
             await FollowAsync(request, watch, selector, view, wantsBookmarks, ended.Token);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // Timed out, left, or the server stops: the stream just ends, as clients expect.
+            // On a timeout, disconnect or shutdown, the stream simply ends, as clients expect.
         }
     }
 
@@ -100,7 +100,9 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
     private static bool IsVisible(ResourceRequest request, StoredObject item) =>
         request.Namespace.Length == 0 || item.Namespace == request.Namespace;
 
-    /// <summary>An object that begins or ceases to match is, to this watch, added or deleted.</summary>
+    /// <summary>
+    /// Returns the event type for a change. An object that starts or stops matching the selector is reported as added or deleted.
+    /// </summary>
     private static string? EventFor(StoreEvent change, Selector selector)
     {
         var before = change.Previous is { } previous && selector.Matches(previous);

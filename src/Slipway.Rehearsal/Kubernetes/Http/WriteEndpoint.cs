@@ -7,7 +7,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>create, update, patch, delete and deletecollection, and the few subresources that write.</summary>
+/// <summary>Handles create, update, patch, delete and deletecollection requests, and the subresources that write.</summary>
 internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {
     // etcd's own limit on a request is 1.5 MiB; the API server reads 3 MiB.
@@ -101,8 +101,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
 
     private void Evict(ResourceRequest request, DeleteOptions options)
     {
-        // Budgets are counted and the pod is taken out of the count in one: two evictions of the same moment cannot both be the last
-        // allowed.
+        // Check the budget and delete the pod under one lock, so that two concurrent evictions cannot both use the last allowed disruption.
         lock (store.Gate)
         {
             if (store.Find(request.Type, request.Namespace, request.Name) is { } pod)

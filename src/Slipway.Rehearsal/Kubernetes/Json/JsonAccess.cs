@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Rehearsal.Kubernetes.Json;
 
-/// <summary>Reading and building untyped Kubernetes objects. A path that is not there reads as null, never as an exception.</summary>
+/// <summary>Helpers for reading and building untyped Kubernetes objects. A missing path returns null instead of throwing.</summary>
 internal static class JsonAccess
 {
     public static readonly JsonSerializerOptions Output = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
@@ -47,7 +47,7 @@ internal static class JsonAccess
     public static IEnumerable<string> Texts(this JsonNode? node, params ReadOnlySpan<string> path) =>
         (node.At(path) as JsonArray)?.Select(item => item.Text()).OfType<string>() ?? [];
 
-    /// <summary>The child object of that name, made when it is not there (or is not an object).</summary>
+    /// <summary>Returns the child object with this name, and creates it if it is missing or not an object.</summary>
     public static JsonObject Ensure(this JsonObject parent, string name) =>
         parent[name] as JsonObject ?? (JsonObject)(parent[name] = new JsonObject());
 

@@ -26,8 +26,9 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
     ];
 
     /// <summary>Merges <paramref name="config"/> over <paramref name="live"/> and returns the result with new owners.</summary>
-    /// <exception cref="ApiException">409 with a cause for every field that another manager holds at another value, unless
-    /// forced.</exception>
+    /// <exception cref="ApiException">
+    /// 409 with a cause for each field that another manager owns with a different value, unless forced.
+    /// </exception>
     public JsonObject Apply(JsonObject live, JsonObject config, bool force)
     {
         var managed = ManagedFields.Read(live.At("metadata", "managedFields"));
@@ -57,7 +58,7 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
         return merged;
     }
 
-    /// <summary>After a create, update or patch: what it changed is the manager's own now, and nobody else's.</summary>
+    /// <summary>Records a create, update or patch: this manager becomes the sole owner of the fields that it changed.</summary>
     public void Record(JsonObject? before, JsonObject after)
     {
         var given = after.At("metadata", "managedFields") as JsonArray;
@@ -110,7 +111,7 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
         {
             var now = steps.Aggregate((JsonNode?)live, FieldPath.Step);
             var then = steps.Aggregate((JsonNode?)config, FieldPath.Step);
-            // An element or object owned as such is no disagreement about its content.
+            // Owning a list element itself does not conflict with changes to its content.
             return !(now is JsonObject && then is JsonObject && steps[^1][0] == 'k') && !JsonNode.DeepEquals(now, then);
         }
 
@@ -174,7 +175,9 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
     }
 }
 
-/// <summary>The two halves of an apply: laying a configuration over an object, and removing what the configuration dropped.</summary>
+/// <summary>
+/// The two steps of an apply: merging a configuration into an object, and removing the fields that the configuration dropped.
+/// </summary>
 internal static class StructuralMerge
 {
     /// <summary>Changes <paramref name="live"/> where it can and returns the merged node.</summary>
@@ -222,7 +225,8 @@ internal static class StructuralMerge
     }
 
     /// <summary>
-    /// Removes <paramref name="dropped"/> from <paramref name="node"/>, except where somebody else, or the new configuration, has a say.
+    /// Removes <paramref name="dropped"/> from <paramref name="node"/>, except for fields that another manager or the new configuration
+    /// still owns.
     /// </summary>
     public static void Remove(JsonNode? node, FieldSet dropped, FieldSet others, FieldSet kept)
     {

@@ -64,7 +64,7 @@ internal static class FieldPath
         return item => KeyStep(item, names) == step;
     }
 
-    // A port without a protocol is a TCP port: the one default that takes part in a key.
+    // A port's protocol defaults to TCP. This is the only default that affects a list key.
     private static JsonNode? KeyValue(JsonNode? item, string name) =>
         item.At(name) ?? (name == "protocol" ? JsonValue.Create("TCP") : null);
 }

@@ -5,8 +5,8 @@ using Slipway.Rehearsal.Kubernetes.Schemas;
 namespace Slipway.Rehearsal.Kubernetes.Patching;
 
 /// <summary>
-/// A set of fields as <c>metadata.managedFields[].fieldsV1</c> writes it: a tree whose steps are <c>f:name</c>, <c>k:{keys}</c> for an
-/// element of a keyed list and <c>v:value</c> for a member of a set. A value: every operation makes a new one.
+/// An immutable set of fields in the format of <c>metadata.managedFields[].fieldsV1</c>. It is a tree whose steps are <c>f:name</c> for a
+/// field, <c>k:{keys}</c> for an element of a keyed list and <c>v:value</c> for a member of a set.
 /// </summary>
 internal sealed class FieldSet
 {
@@ -19,7 +19,7 @@ internal sealed class FieldSet
         Children = children;
     }
 
-    /// <summary>The place itself is in the set, not only something below it.</summary>
+    /// <summary>True if this path itself is in the set, not only its children.</summary>
     public bool Self { get; }
 
     public SortedDictionary<string, FieldSet> Children { get; }
@@ -37,7 +37,7 @@ internal sealed class FieldSet
     /// <summary>Every field that <paramref name="node"/> has.</summary>
     public static FieldSet Create(SchemaNode schema, JsonNode? node) => Create(schema, node, isElement: false);
 
-    /// <summary>An element of a list with keys is owned as such, beside its fields.</summary>
+    /// <summary>Builds the set recursively. An element of a keyed list is itself a member, in addition to its fields.</summary>
     private static FieldSet Create(SchemaNode schema, JsonNode? node, bool isElement)
     {
         var children = node switch
@@ -90,7 +90,7 @@ internal sealed class FieldSet
         return new FieldSet(Self && other.Self, both.Children);
     }
 
-    /// <summary>Without a step, for the fields that nobody may own.</summary>
+    /// <summary>Returns the set without one step, for fields that no manager may own.</summary>
     public FieldSet Without(string step) => Select((name, field) => name == step ? Empty : field);
 
     public FieldSet Within(string step, Func<FieldSet, FieldSet> change) => Select((name, field) => name == step ? change(field) : field);

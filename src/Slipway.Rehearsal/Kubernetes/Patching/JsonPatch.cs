@@ -5,7 +5,9 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Patching;
 
-/// <summary>JSON patch, RFC 6902. A step that does not fit, a failed <c>test</c> included, is 422 as in a kube-apiserver.</summary>
+/// <summary>
+/// Applies a JSON patch (RFC 6902). As in kube-apiserver, an operation that cannot be applied, including a failed <c>test</c>, returns 422.
+/// </summary>
 internal static class JsonPatch
 {
     public static void Apply(JsonObject target, JsonArray steps)

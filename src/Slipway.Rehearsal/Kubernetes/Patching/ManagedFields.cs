@@ -47,7 +47,7 @@ internal sealed class ManagedFields
         }
     }
 
-    /// <summary>Takes fields away from everybody but one manager.</summary>
+    /// <summary>Removes the fields from all other managers.</summary>
     public void TakeFromOthers(Entry owner, FieldSet fields)
     {
         for (var i = 0; i < _entries.Count; i++)

@@ -5,8 +5,8 @@ using Slipway.Rehearsal.Kubernetes.Schemas;
 namespace Slipway.Rehearsal.Kubernetes.Patching;
 
 /// <summary>
-/// The merge that kubectl apply sends for built-in kinds: like a merge patch, but lists merge by key and directives
-/// (<c>$patch</c>, <c>$deleteFromPrimitiveList/</c>, <c>$setElementOrder/</c>, <c>$retainKeys</c>) say what a plain merge cannot.
+/// Applies the strategic merge patch that kubectl apply sends for built-in kinds. Unlike a JSON merge patch, it merges lists by key and
+/// supports the directives <c>$patch</c>, <c>$deleteFromPrimitiveList/</c>, <c>$setElementOrder/</c> and <c>$retainKeys</c>.
 /// </summary>
 internal static class StrategicMergePatch
 {
@@ -111,7 +111,7 @@ internal static class StrategicMergePatch
         }
     }
 
-    /// <summary>Elements that the patch names come in its order; those it does not name keep theirs, behind.</summary>
+    /// <summary>Sorts the elements that the patch lists into its order. The other elements follow in their original order.</summary>
     private static void Sort(JsonArray list, JsonArray wanted, string? key)
     {
         JsonNode? Identity(JsonNode? item) => key is null ? item : item.At(key);

@@ -2,7 +2,7 @@ using Slipway.Rehearsal.Kubernetes.Schemas;
 
 namespace Slipway.Rehearsal.Kubernetes.Resources;
 
-/// <summary>The kinds that a kube-apiserver has without any CRD, as far as charts and operators of a young cluster use them.</summary>
+/// <summary>The built-in kinds of kube-apiserver that the charts and operators of a new cluster use.</summary>
 internal static class BuiltInResources
 {
     public static readonly ResourceType Namespaces = Cluster("", "v1", "namespaces", "Namespace", "ns").WithStatus();

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Schemas;
 namespace Slipway.Rehearsal.Kubernetes.Resources;
 
 /// <summary>
-/// All kinds served at one moment: the built-in ones and those of the CRDs in the store. A value; a new CRD makes a new registry.
+/// An immutable list of the served kinds: the built-in kinds and those of the stored CRDs. A CRD change creates a new registry.
 /// </summary>
 internal sealed class ResourceRegistry
 {

@@ -19,13 +19,13 @@ internal sealed record ResourceType(string Group, string Version, string Plural,
 
     public IReadOnlyList<string> Verbs { get; init; } = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-    /// <summary>A question that is answered and not stored, such as SelfSubjectAccessReview.</summary>
+    /// <summary>True for a request kind that is answered but not stored, such as SelfSubjectAccessReview.</summary>
     public bool IsReview => Verbs is ["create"];
 
     /// <summary>The schema of the fields: <see cref="SchemaNode.Anything"/> checks and prunes nothing.</summary>
     public SchemaNode Schema { get; init; } = SchemaNode.Anything;
 
-    /// <summary>Columns from a CRD; null for a built-in kind, whose columns are code.</summary>
+    /// <summary>The printer columns of a CRD; null for a built-in kind, whose columns are defined in code.</summary>
     public IReadOnlyList<PrinterColumn>? Columns { get; init; }
 
     public bool IsCustom { get; init; }
@@ -33,10 +33,10 @@ internal sealed record ResourceType(string Group, string Version, string Plural,
     /// <summary><c>v1</c>, <c>apps/v1</c></summary>
     public string GroupVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
-    /// <summary><c>pods</c>, <c>deployments.apps</c>: the words of error messages.</summary>
+    /// <summary>The name used in error messages, such as <c>pods</c> or <c>deployments.apps</c>.</summary>
     public string GroupResource => Group.Length == 0 ? Plural : $"{Plural}.{Group}";
 
-    /// <summary>Versions of one resource share their objects.</summary>
+    /// <summary>The key of the resource's objects in the store, which all its versions share.</summary>
     public string StorageKey => GroupResource;
 }
 

@@ -1,7 +1,7 @@
 namespace Slipway.Rehearsal.Kubernetes.Schemas;
 
 /// <summary>
-/// The schema of a built-in kind, read from <see cref="BuiltInFields"/>; a kind that is not in there is checked in its metadata only.
+/// Builds the schemas of built-in kinds from <see cref="BuiltInFields"/>. For unlisted kinds, only the metadata is checked.
 /// </summary>
 internal static class BuiltInSchemas
 {

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Schemas;
 
-/// <summary>Holds an object against its schema: unknown fields, defaults, and values that are not allowed.</summary>
+/// <summary>Checks an object against its schema: finds unknown fields and invalid values, and fills in defaults.</summary>
 internal static class SchemaCheck
 {
     /// <summary>
@@ -50,8 +50,8 @@ internal static class SchemaCheck
     }
 
     /// <summary>
-    /// A null in a built-in kind reads as absent: Go decodes it into the zero value. Charts produce many (<c>annotations:</c> with nothing
-    /// behind).
+    /// Removes nulls, which Go decodes as zero values in built-in kinds. Charts produce many, such as an <c>annotations:</c> key without a
+    /// value.
     /// </summary>
     public static void DropNulls(JsonNode? node)
     {

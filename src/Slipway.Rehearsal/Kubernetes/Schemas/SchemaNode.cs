@@ -5,7 +5,7 @@ namespace Slipway.Rehearsal.Kubernetes.Schemas;
 
 internal enum SchemaType
 {
-    /// <summary>Not looked into.</summary>
+    /// <summary>Any value, without validation.</summary>
     Any,
     Object,
     Array,
@@ -36,13 +36,13 @@ internal sealed class SchemaNode
     /// <summary>Fields that identify an element: the list is a map to server-side apply. Empty for an atomic list.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>The one key that strategic merge patch goes by; it may know one where apply treats the list as atomic.</summary>
+    /// <summary>The key that strategic merge patch uses for this list. It may be set even if apply treats the list as atomic.</summary>
     public string? MergeKey { get; init; }
 
     /// <summary>A list of distinct scalars.</summary>
     public bool IsSet { get; init; }
 
-    /// <summary>An object that has one owner as a whole.</summary>
+    /// <summary>True for an object that is owned as a whole, not field by field.</summary>
     public bool IsAtomic { get; init; }
 
     public bool KeepsUnknown { get; init; }

@@ -4,9 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Schemas;
 
-/// <summary>
-/// Reads the <c>openAPIV3Schema</c> of a CRD. Of the logic words (allOf, anyOf, oneOf, not, CEL rules) nothing is enforced.
-/// </summary>
+/// <summary>Reads the <c>openAPIV3Schema</c> of a CRD. allOf, anyOf, oneOf, not and CEL rules are not enforced.</summary>
 internal static class StructuralSchema
 {
     public static SchemaNode Read(JsonNode? schema)
@@ -22,7 +20,7 @@ internal static class StructuralSchema
             return root;
         }
 
-        // apiVersion, kind and metadata are the API server's own, whatever the CRD says of them.
+        // The API server defines apiVersion, kind and metadata, regardless of the CRD's schema.
         var properties = new Dictionary<string, SchemaNode>(root.Properties)
         {
             ["apiVersion"] = new() { Type = SchemaType.String },

@@ -5,8 +5,8 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Security;
 
 /// <summary>
-/// The admission plugin PodSecurity: a namespace refuses pods that its level forbids, whoever makes them. It refuses pods alone, so a
-/// workload is taken with a warning, and its pods never come.
+/// Simulates the PodSecurity admission plugin, which rejects pods that violate their namespace's level. Only pods are rejected, so a
+/// violating workload is accepted with a warning but never gets pods.
 /// </summary>
 internal sealed class PodSecurity(KubernetesStore store, PodSecurityDefaults defaults)
 {
@@ -14,7 +14,7 @@ internal sealed class PodSecurity(KubernetesStore store, PodSecurityDefaults def
 
     private static readonly string[] s_levels = ["privileged", "baseline", "restricted"];
 
-    /// <summary>Why the namespace does not take the pod, in the API server's words; null when it does.</summary>
+    /// <summary>Returns the API server's error if the namespace rejects the pod; otherwise null.</summary>
     public string? Refusal(string ns, string name, JsonNode? spec) =>
         Violation(ns, "enforce", defaults.Enforce, spec) is { } violation ? $"pods \"{name}\" is forbidden: violates {violation}" : null;
 
@@ -22,7 +22,7 @@ internal sealed class PodSecurity(KubernetesStore store, PodSecurityDefaults def
     public string? Warning(string ns, JsonNode? spec) =>
         Violation(ns, "warn", defaults.Warn, spec) is { } violation ? $"would violate {violation}" : null;
 
-    /// <summary>Labels of a namespace that name no level, each with its value.</summary>
+    /// <summary>Returns a namespace's PodSecurity labels whose value is not a valid level.</summary>
     public static IEnumerable<(string Label, string Value)> InvalidLabels(JsonNode? ns) =>
         ((string[])["enforce", "audit", "warn"])
             .Select(mode => (Label: Label + mode, Value: ns.Text("metadata", "labels", Label + mode)))

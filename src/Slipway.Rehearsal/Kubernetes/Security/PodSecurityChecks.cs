@@ -4,8 +4,8 @@ using Slipway.Rehearsal.Kubernetes.Json;
 namespace Slipway.Rehearsal.Kubernetes.Security;
 
 /// <summary>
-/// The Pod Security Standards, as far as pods that are likely here can break them, with the texts and the order of
-/// k8s.io/pod-security-admission. Not looked at: Windows, and annotations.
+/// The Pod Security Standards checks that pods in a rehearsal are likely to violate, with the messages and order of
+/// k8s.io/pod-security-admission. Windows settings and annotations are not checked.
 /// </summary>
 internal static class PodSecurityChecks
 {
@@ -65,7 +65,7 @@ internal static class PodSecurityChecks
         ["lifecycle", "preStop"],
     ];
 
-    /// <summary>One text a broken rule, in the order of the API server.</summary>
+    /// <summary>Returns one message per violated rule, in the API server's order.</summary>
     public static IEnumerable<string> Violations(JsonNode? spec, bool isRestricted)
     {
         var containers = ((string[])["initContainers", "containers", "ephemeralContainers"]).SelectMany(kind => spec.Items(kind)).ToList();
@@ -241,7 +241,7 @@ internal static class PodSecurityChecks
         return bad.Count == 0 ? null : $"forbidden sysctls ({string.Join(", ", bad)})";
     }
 
-    /// <returns><c>pod and containers "a", "b"</c>; null when none is bad.</returns>
+    /// <returns>The offenders, such as <c>pod and containers "a", "b"</c>; null if there are none.</returns>
     private static string? Setters(JsonNode? spec, List<JsonObject> containers, Func<JsonNode?, bool> isBad)
     {
         var bad = containers.Where(isBad).Select(container => container.Text("name") ?? "").ToList();
@@ -275,7 +275,7 @@ internal static class PodSecurityChecks
 
     private static string? Context(JsonNode? holder, string field) => holder.At("securityContext", field)?.ToJsonString();
 
-    /// <summary>A setting of the pod holds for the containers that have none of their own.</summary>
+    /// <summary>Returns a container's securityContext setting, falling back to the pod's.</summary>
     private static string? Inherited(JsonNode? spec, JsonObject container, string field) =>
         Context(container, field) ?? Context(spec, field);
 

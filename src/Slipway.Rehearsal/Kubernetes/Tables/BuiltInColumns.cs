@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Tables;
 
-/// <summary>Columns of the built-in kinds that people look at; the rest has NAME and AGE.</summary>
+/// <summary>The table columns of commonly listed built-in kinds. Other kinds show NAME and AGE.</summary>
 internal static class BuiltInColumns
 {
     public static readonly TableColumn Name = new("Name", (json, _) => json.Text("metadata", "name"));

@@ -56,7 +56,7 @@ internal static partial class ObjectTable
             ["metadata"] = json["metadata"]?.DeepClone(),
         };
 
-    /// <summary>The additionalPrinterColumns of a CRD behind the name; with none of them, the age.</summary>
+    /// <summary>Returns the name column followed by a CRD's additionalPrinterColumns, or by the age if the CRD has none.</summary>
     private static IReadOnlyList<TableColumn> CustomColumns(IReadOnlyList<PrinterColumn> columns) =>
         [
             BuiltInColumns.Name,

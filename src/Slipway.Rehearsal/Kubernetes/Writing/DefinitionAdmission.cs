@@ -6,7 +6,9 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Writing;
 
-/// <summary>A CRD is served from the moment it is stored, so its status says Established at once.</summary>
+/// <summary>
+/// Validates a CRD and fills in its defaults. A CRD is served as soon as it is stored, so it is marked Established immediately.
+/// </summary>
 internal static class DefinitionAdmission
 {
     public static void Admit(ResourceType type, JsonObject body, DateTimeOffset now)

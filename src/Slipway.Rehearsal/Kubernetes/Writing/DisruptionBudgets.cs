@@ -7,15 +7,15 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Writing;
 
 /// <summary>
-/// PodDisruptionBudgets as evictions are judged by (Kubernetes: pkg/registry/core/pod/storage/eviction.go, pkg/controller/disruption).
-/// Selectors with matchExpressions are not looked at.
+/// Checks evictions against PodDisruptionBudgets (Kubernetes: pkg/registry/core/pod/storage/eviction.go, pkg/controller/disruption).
+/// matchExpressions in selectors are ignored.
 /// </summary>
 internal static class DisruptionBudgets
 {
-    /// <exception cref="ApiException">429 while a budget forbids the eviction of the pod, 500 when two budgets speak of it.</exception>
+    /// <exception cref="ApiException">429 while a budget forbids evicting the pod, or 500 if several budgets select it.</exception>
     public static void ThrowIfBlocked(KubernetesStore store, StoredObject pod)
     {
-        // A pod that does not run, or is going already, takes nothing from a budget.
+        // A pod that is not running or is already terminating does not count against a budget.
         if (pod.IsDeleting || pod.Json.Text("status", "phase") is "Pending" or "Succeeded" or "Failed")
         {
             return;
@@ -54,7 +54,7 @@ internal static class DisruptionBudgets
             .Items.Where(pod => Covers(budget, pod) && pod.Json.Text("status", "phase") is not ("Succeeded" or "Failed"))
             .ToList();
         var healthy = pods.Count(WorkloadPods.IsReady);
-        // For pods with a controller as many are expected as it is to have, whatever is there just now.
+        // For pods of a ReplicaSet, use its desired replica count instead of the current number of pods.
         var expected =
             pods.Count(pod => WorkloadPods.OwnerKey(pod, "ReplicaSet") is null)
             + pods.Select(pod => WorkloadPods.OwnerKey(pod, "ReplicaSet"))

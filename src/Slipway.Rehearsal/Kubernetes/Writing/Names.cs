@@ -13,7 +13,9 @@ internal static partial class Names
 
     public static string Suffix() => RandomNumberGenerator.GetString(Alphabet, 5);
 
-    /// <summary>The same ten characters for the same template: <c>pod-template-hash</c> and <c>controller-revision-hash</c>.</summary>
+    /// <summary>
+    /// Returns a deterministic ten-character hash of a template, for <c>pod-template-hash</c> and <c>controller-revision-hash</c>.
+    /// </summary>
     public static string HashOf(JsonNode template)
     {
         var hash = SHA256.HashData(template.ToUtf8());
@@ -26,7 +28,7 @@ internal static partial class Names
             ? !name.Contains('/', StringComparison.Ordinal)
             : name.Length <= 253 && Subdomain().IsMatch(name);
 
-    /// <summary>The API server's complaint about a label value that is too long; null when there is none.</summary>
+    /// <summary>Returns the API server's error for a label value that is too long; null if all values fit.</summary>
     public static string? LongLabel(JsonNode? labels) =>
         (labels as JsonObject ?? []).Select(label => label.Value.Text()).FirstOrDefault(value => value?.Length > 63) is { } value
             ? $"Invalid value: \"{value}\": must be no more than 63 characters"

@@ -10,7 +10,7 @@ using Slipway.Rehearsal.Kubernetes.Security;
 namespace Slipway.Rehearsal.Kubernetes.Writing;
 
 /// <summary>
-/// Defaults and checks that belong to one kind. Only what clients and controllers look at; a real API server fills in more.
+/// Applies kind-specific defaults and validation. Covers only what clients and controllers use; a real API server fills in more.
 /// </summary>
 internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addresses, PodSecurity security)
 {
@@ -230,7 +230,8 @@ internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addres
 }
 
 /// <summary>
-/// Cluster IPs out of the service CIDR (IPv4). The first hundred are left to fixed addresses: .1 is <c>kubernetes</c>, .10 the DNS.
+/// Allocates cluster IPs from the IPv4 service CIDR. The first hundred are reserved for fixed addresses: .1 for <c>kubernetes</c> and .10
+/// for DNS.
 /// </summary>
 internal sealed class ServiceAddresses(KubernetesStore store, IPNetwork network)
 {

@@ -6,7 +6,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Writing;
 
-/// <summary>Deletion: at once, or a mark that finalizers, kubelets and controllers work off.</summary>
+/// <summary>Deletes an object immediately, or marks it for deletion until finalizers, kubelets and controllers have finished.</summary>
 internal sealed class ObjectDeleter(KubernetesStore store, TimeProvider time)
 {
     public const string ForegroundFinalizer = "foregroundDeletion";

@@ -100,7 +100,9 @@ internal static class ObjectIdentity
         return given;
     }
 
-    /// <summary>Preserves read-only fields, and the half of the object that this call is not about.</summary>
+    /// <summary>
+    /// Preserves read-only fields. A status write keeps everything except the status, and any other write keeps the status.
+    /// </summary>
     public static void KeepSystemFields(ResourceType type, JsonObject live, JsonObject body, WriteOptions options)
     {
         if (options.Subresource == "status")

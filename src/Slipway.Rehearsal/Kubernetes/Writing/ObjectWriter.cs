@@ -47,7 +47,7 @@ internal sealed class ObjectWriter(KubernetesStore store, TimeProvider time, Obj
         }
     }
 
-    /// <returns>The object, and whether it was made by this call (an apply to nothing).</returns>
+    /// <returns>The object, and whether this call created it by applying to a missing object.</returns>
     public (JsonObject Object, bool IsNew) Patch(
         ResourceType type,
         string ns,
@@ -194,7 +194,7 @@ internal sealed class ObjectWriter(KubernetesStore store, TimeProvider time, Obj
             && live?.Json.At("metadata", "finalizers") is JsonArray { Count: > 0 }
         )
         {
-            // The last finalizer is gone: what was marked for deletion goes now.
+            // The last finalizer was removed, so the pending deletion completes.
             store.Remove(type.StorageKey, ns, name);
         }
 
@@ -261,7 +261,9 @@ internal sealed class ObjectWriter(KubernetesStore store, TimeProvider time, Obj
         }
     }
 
-    /// <summary>Kubernetes: pkg/registry/apps/daemonset/strategy.go.</summary>
+    /// <summary>
+    /// Increments a DaemonSet's template generation when its template changes (Kubernetes: pkg/registry/apps/daemonset/strategy.go).
+    /// </summary>
     private static void SetTemplateGeneration(JsonObject? live, JsonObject body)
     {
         const string Key = "deprecated.daemonset.template.generation";
@@ -288,7 +290,7 @@ internal sealed class ObjectWriter(KubernetesStore store, TimeProvider time, Obj
             json.Select(field => field.Key).Except(["apiVersion", "kind", "metadata", "status"]);
     }
 
-    /// <summary>True when nothing but times of field owners differs: such a write is no new version.</summary>
+    /// <summary>True if only the timestamps in managedFields differ. Such a write creates no new version.</summary>
     private static bool IsSame(JsonObject live, JsonObject body)
     {
         static JsonObject WithoutTimes(JsonObject json)

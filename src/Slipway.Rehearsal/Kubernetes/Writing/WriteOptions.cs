@@ -28,7 +28,7 @@ internal enum FieldValidation
 }
 
 /// <param name="Propagation"><c>Background</c>, <c>Foreground</c> or <c>Orphan</c>.</param>
-/// <param name="GraceSeconds">Null for the object's own.</param>
+/// <param name="GraceSeconds">The grace period; null for the object's default.</param>
 internal sealed record DeleteOptions(
     string Propagation = "Background",
     long? GraceSeconds = null,

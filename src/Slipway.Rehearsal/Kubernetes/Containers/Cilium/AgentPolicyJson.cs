@@ -7,10 +7,10 @@ namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 /// <summary><c>cilium-dbg policy get -o json</c>, with only the labels of each rule (Cilium: pkg/policy, GetRulesList).</summary>
 internal static class AgentPolicyJson
 {
-    /// <param name="minor">The 19 of Cilium 1.19.</param>
+    /// <param name="minor">The Cilium minor version, such as 19 for 1.19.</param>
     public static JsonObject Write(IEnumerable<Manifest> policies, long revision, int minor)
     {
-        // Newer agents print their own type of rule, whose fields have no JSON names.
+        // From Cilium 1.19, the agent prints an internal rule type whose fields have no JSON tags.
         var field = minor >= 19 ? "Labels" : "labels";
         JsonArray rules = [.. policies.Select(policy => new JsonObject { [field] = new JsonArray([.. Labels(policy)]) })];
         return new() { ["policy"] = rules.ToJsonString(), ["revision"] = revision };

@@ -7,13 +7,15 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
-/// <summary>The state of the agent in a pod: its configuration, the other nodes, and which policies are about its own.</summary>
+/// <summary>
+/// The state of the Cilium agent in a pod: its configuration, the cluster's nodes, and the policies that select its node.
+/// </summary>
 internal sealed class AgentView
 {
-    /// <summary>Measured with real agents: policies hold this much later than the agent calls itself ready.</summary>
+    /// <summary>The delay between an agent becoming ready and its policies taking effect, measured with real agents.</summary>
     private static readonly TimeSpan s_compiling = TimeSpan.FromSeconds(15);
 
-    /// <summary>An agent takes up a new node with its next round of probes, and shows the results a minute after that.</summary>
+    /// <summary>An agent includes a new node in its next round of health probes, and shows the results a minute later.</summary>
     private static readonly TimeSpan s_probing = TimeSpan.FromMinutes(2);
 
     private readonly Func<Misconfiguration, string, bool> _has;
@@ -63,10 +65,10 @@ internal sealed class AgentView
 
     public long SecondsUp { get; }
 
-    /// <summary>This text differs for each start of an agent.</summary>
+    /// <summary>An identifier that is unique to each start of an agent.</summary>
     public string Start { get; }
 
-    /// <summary>The 19 of Cilium 1.19, by the image's tag.</summary>
+    /// <summary>The Cilium minor version from the image tag, such as 19 for 1.19.</summary>
     public int Minor { get; }
 
     /// <summary>All policies of the cluster.</summary>
@@ -79,13 +81,15 @@ internal sealed class AgentView
     /// <summary>Revision of all policies; it grows with each change.</summary>
     public long Revision { get; }
 
-    /// <summary>The revision that the node's own rules were last computed for. A change of a policy for others leaves it behind.</summary>
+    /// <summary>
+    /// The revision at which the node's rules were last computed. It does not advance when a policy for other nodes changes.
+    /// </summary>
     public long HostRevision { get; }
 
-    /// <summary>Names of those that select this node.</summary>
+    /// <summary>The names of the policies that select this node.</summary>
     public IReadOnlyList<string> Policies { get; }
 
-    /// <summary>Until the policies hold; zero when they do.</summary>
+    /// <summary>The time until the policies take effect; zero once they have.</summary>
     public TimeSpan TimeToForce => TimeSpan.FromSeconds(Math.Max(s_compiling.TotalSeconds - SecondsUp, 0));
 
     public bool IsInForce => TimeToForce == TimeSpan.Zero && !Has(Misconfiguration.PoliciesLate);
@@ -98,12 +102,12 @@ internal sealed class AgentView
 
     public bool IsCompiling { get; init; }
 
-    /// <summary>The mode that the agent read when it started. A later change of the ConfigMap does not reach it.</summary>
+    /// <summary>True if audit mode was set when the agent started. Later changes to the ConfigMap have no effect.</summary>
     public bool StartedInAudit { get; set; }
 
     public bool IsAudit => !IsTried && (IsOpened || Has(Misconfiguration.PoliciesInAudit) || StartedInAudit);
 
-    /// <summary>Directions that are judged now, as Cilium writes them.</summary>
+    /// <summary>The directions in which policies currently apply, as Cilium reports them.</summary>
     public string Enforcement =>
         Policies.Count == 0 || !IsInForce ? "none"
         : IsAudit ? "audit-ingress"
@@ -117,7 +121,9 @@ internal sealed class AgentView
 
     public string? Config(string key) => _config.Text(key);
 
-    /// <summary>How long the agent's health report still fails a ready node that was installed or wiped after the agent's start.</summary>
+    /// <summary>
+    /// Returns how long the health report still shows a ready node as failing, if that node was installed or wiped after the agent started.
+    /// </summary>
     public TimeSpan TimeToProbe(StoredObject node)
     {
         var left = Conditions.TrueSince(node.Json, "Ready") + s_probing - Now;

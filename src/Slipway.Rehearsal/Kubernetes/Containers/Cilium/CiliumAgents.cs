@@ -14,10 +14,10 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
 /// <summary>
-/// The programs in the containers of Cilium and Hubble. They answer in the form of the real ones, from what the cluster's objects say, and
-/// move no packet.
+/// Simulates the programs in the Cilium and Hubble containers. Their output has the real format and is derived from the cluster's objects;
+/// no packets are sent.
 /// </summary>
-/// <param name="has">Whether a node has a fault on order.</param>
+/// <param name="has">Whether a misconfiguration is injected on a node.</param>
 /// <param name="hasFirewall">Whether Talos' firewall blocks a node's ingress.</param>
 internal sealed class CiliumAgents(
     KubernetesStore store,
@@ -32,18 +32,18 @@ internal sealed class CiliumAgents(
 
     private const string LogSetting = "hubble-export-file-path";
 
-    /// <summary>Talos' firewall admits so many pings a second, from all senders together.</summary>
+    /// <summary>The number of pings per second that Talos' firewall admits from all senders combined.</summary>
     private const int AdmittedPings = 5;
 
     private readonly SimulatedConnections _connections = new(store, time, validators.Rpc);
 
-    /// <summary>An agent keeps the settings that it started with. Its first answer stands for that moment.</summary>
+    /// <summary>The settings of each agent start. An agent keeps its initial settings, which are captured at its first response.</summary>
     private readonly ConcurrentDictionary<string, string> _settingsByStart = new();
 
-    /// <summary>The same for audit mode, which decides what the agent drops.</summary>
+    /// <summary>The audit mode of each agent start, which determines whether the agent drops packets.</summary>
     private readonly ConcurrentDictionary<string, bool> _auditByStart = new();
 
-    /// <summary>Tells whether Talos on a node has CoreDNS ask the node's own resolver.</summary>
+    /// <summary>Returns whether Talos on a node forwards CoreDNS queries to the node's resolver.</summary>
     public Func<string, bool> ForwardsDns { get; init; } = _ => false;
 
     /// <summary>Finds the links of a node's machine.</summary>
@@ -95,7 +95,7 @@ internal sealed class CiliumAgents(
         return agent;
     }
 
-    /// <summary>Time leaps only to what somebody waits for, and whoever asks now waits for this.</summary>
+    /// <summary>Sets a timer that lets the virtual clock advance by the span, because the clock only jumps to pending timers.</summary>
     private void Await(TimeSpan span)
     {
         if (span > TimeSpan.Zero)
@@ -140,7 +140,7 @@ internal sealed class CiliumAgents(
             ["iptables-save", ..] => new CommandAnswer(0, Iptables(agent)),
             ["tc", "qdisc", "show", ..] => new CommandAnswer(0, Queues(agent)),
             ["stat", "-c", "%s", var file] => MeasureLog(agent, file),
-            // An agent shares its node's network, and so reaches what listens there on the loopback address.
+            // An agent uses its node's network, so it can reach services on the node's loopback address.
             _ => validators.Rpc.Run(agent.Node, words) ?? trials.Run(agent.Node, agent.Pod, words),
         };
 
@@ -152,7 +152,9 @@ internal sealed class CiliumAgents(
                 .Select(name => $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{agent.Config(name)}")))}  {name}\n")
         );
 
-    /// <summary>Returns CoreDNS' code for an outside name. From Cilium 1.19 on, host policies judge its way to the resolver.</summary>
+    /// <summary>
+    /// Returns CoreDNS' response code for an external name. From Cilium 1.19, host policies apply to its queries to the node's resolver.
+    /// </summary>
     private int LookUp(AgentView agent, string server)
     {
         const int ServerFailure = 2,
@@ -192,7 +194,9 @@ internal sealed class CiliumAgents(
         };
     }
 
-    /// <summary>All agents ping in the same second, in the order of their nodes' names.</summary>
+    /// <summary>
+    /// True if the target's firewall rate-limits this agent's ping. All agents ping in the same second, ordered by node name.
+    /// </summary>
     private bool LosesPing(AgentView agent, string target) =>
         target != agent.Node
         && hasFirewall(target)
@@ -208,7 +212,7 @@ internal sealed class CiliumAgents(
     private static JsonObject HealthPath(bool answers) =>
         answers ? new JsonObject { ["latency"] = 500_000 } : new JsonObject { ["status"] = "Connection timed out" };
 
-    /// <summary>The endpoint of the node itself, as <c>cilium-dbg endpoint get -o json</c> has it.</summary>
+    /// <summary>Builds the host endpoint as <c>cilium-dbg endpoint get -o json</c> prints it.</summary>
     private static JsonObject HostEndpoint(AgentView agent) =>
         new()
         {
@@ -273,7 +277,7 @@ internal sealed class CiliumAgents(
             """;
     }
 
-    /// <summary>Output of <c>tc</c>. From Cilium 1.20 on, a bond's members get fq in its place (cilium/cilium#45370).</summary>
+    /// <summary>Output of <c>tc</c>. From Cilium 1.20, fq is set on a bond's members instead of the bond (cilium/cilium#45370).</summary>
     private static string Queues(AgentView agent)
     {
         var paces = !agent.Has(Misconfiguration.NoFairQueue) && agent.Config("enable-bandwidth-manager") == "true";

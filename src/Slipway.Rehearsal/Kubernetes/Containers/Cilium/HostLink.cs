@@ -4,8 +4,8 @@ using Slipway.Rehearsal.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
 /// <summary>A link of the machine, as its Cilium agent finds it.</summary>
-/// <param name="IsDevice">Whether Cilium selects it, as it does each link with an address.</param>
-/// <param name="Queues">Its queues for sending.</param>
+/// <param name="IsDevice">True if Cilium uses the link as a device, which it does for every link with an address.</param>
+/// <param name="Queues">The number of transmit queues.</param>
 internal sealed record HostLink(string Name, bool IsDevice, int Queues)
 {
     /// <summary>The default of the bonding driver's tx_queues.</summary>

@@ -4,10 +4,10 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
-/// <summary>Answers of <c>hubble</c>: the relay's, and flows of one node.</summary>
+/// <summary>Builds the output of <c>hubble</c> commands: the relay's status and the flows of one node.</summary>
 internal static class HubbleJson
 {
-    /// <summary>Flows in Hubble's buffer; a rehearsed node has one a second.</summary>
+    /// <summary>The capacity of Hubble's flow buffer. A rehearsed node produces one flow per second.</summary>
     public const int Capacity = 4095;
 
     public static JsonArray Nodes(AgentView agent) =>
@@ -32,7 +32,9 @@ internal static class HubbleJson
         };
     }
 
-    /// <summary>One stranger a minute tries the RPC port of a node that policies guard; then come the probes' own attempts.</summary>
+    /// <summary>
+    /// Prints the flows: an unknown sender that tries a protected node's RPC port once a minute, followed by the probes' connections.
+    /// </summary>
     public static string Observe(AgentView agent, IEnumerable<JudgedConnection> attempts, Func<JudgedConnection, bool> filter)
     {
         JudgedConnection[] strangers =

@@ -4,24 +4,27 @@ using Slipway.Core.Policies;
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
 /// <summary>
-/// Agents that enforce their node's policies although the cluster is in audit mode: until a command, a timer, or their restart, ends it.
+/// Tracks agents that enforce their node's policies while the cluster is in audit mode. A trial ends with a command, a timeout or an agent
+/// restart.
 /// </summary>
-/// <param name="changed">Told of a node whose policies begin or cease to drop packets.</param>
+/// <param name="changed">Called when a node's policies start or stop dropping packets.</param>
 internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> changed)
 {
-    /// <summary>Audit mode is compiled into the node's programs: they are built anew before the first packet is dropped.</summary>
+    /// <summary>
+    /// The delay before packets are dropped. Audit mode is compiled into the node's BPF programs, which must be rebuilt first.
+    /// </summary>
     private static readonly TimeSpan s_compiling = TimeSpan.FromSeconds(8);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Trial> _pods = [];
     private readonly HashSet<string> _opened = [];
 
-    /// <param name="pod">The agent's: another one has not heard of it.</param>
+    /// <param name="pod">The agent's pod name. A replacement pod does not inherit the trial.</param>
     public bool IsOn(string pod) => Find(pod) is not null;
 
     public bool IsCompiling(string pod) => Find(pod) is { IsCompiled: false };
 
-    /// <summary>Whether the agent only counts packets although the cluster's mode is another.</summary>
+    /// <summary>True if a command has put the agent into audit mode, regardless of the cluster's mode.</summary>
     public bool IsOpened(string pod)
     {
         lock (_gate)
@@ -30,7 +33,7 @@ internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> chan
         }
     }
 
-    /// <summary>Null for a command that is about something else.</summary>
+    /// <summary>Runs a command that starts or ends a trial; returns null for any other command.</summary>
     public CommandAnswer? Run(string node, string pod, IReadOnlyList<string> words)
     {
         switch (words)
