@@ -14,7 +14,7 @@ namespace Slipway.Agent;
 [JsonSerializable(typeof(RpcAnswer<NodeIdentity>))]
 [JsonSerializable(typeof(RpcAnswer<VoteAccounts>))]
 [JsonSerializable(typeof(RpcAnswer<RpcList<ClusterNode>>))]
-[JsonSerializable(typeof(KeptStake))]
+[JsonSerializable(typeof(CachedStake))]
 [JsonSerializable(typeof(Explanation))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
 internal sealed partial class AgentJson : JsonSerializerContext;

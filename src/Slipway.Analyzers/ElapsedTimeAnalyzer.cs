@@ -17,7 +17,7 @@ internal sealed class ElapsedTimeAnalyzer : DiagnosticAnalyzer
     private static readonly DiagnosticDescriptor s_rule = new(
         "SLIP001",
         "Elapsed time is measured by hand",
-        "'{0}' may judge a late answer by the wrong moment; see src/Slipway.Core/Common/Timing/Asked.cs for what to use",
+        "'{0}' may judge a late answer by the wrong moment; see src/Slipway.Core/Common/Timing/RequestTime.cs for what to use",
         "Reliability",
         DiagnosticSeverity.Error,
         isEnabledByDefault: true

@@ -40,7 +40,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var parsed = Root.Parse(args, configuration);
         if (parsed.Errors.Count > 0)
         {
-            args = OptionHabits.MoveTargetsLast(args);
+            args = ForeignOptionHints.MoveTargetsLast(args);
             parsed = Root.Parse(args, configuration);
         }
 
@@ -58,7 +58,9 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         {
             using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
             var report = FailureReport.OfUsage(parsed);
-            return (report with { Hint = new OptionHabits(parsed, environment.WorkingFolder).Suggest() ?? report.Hint }).Write(output);
+            return (report with { Hint = new ForeignOptionHints(parsed, environment.WorkingFolder).Suggest() ?? report.Hint }).Write(
+                output
+            );
         }
 
         var invocation = new InvocationConfiguration
@@ -126,7 +128,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
     {
         _globals.AddTo(Root);
         var help = Root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpPage(environment.OutIsTerminal ? environment.Size.Width : Narrow.Unlimited);
+        help.Action = new HelpPage(environment.OutIsTerminal ? environment.Size.Width : TextWrapping.Unlimited);
         Bind(Root, help.Action);
         var suggest = Root.Directives.OfType<SuggestDirective>().Single();
         suggest.Action = new SuggestAction(suggest);

@@ -84,7 +84,7 @@ internal sealed class KubernetesApiClient : IDisposable
                 await TcpDialer.ConnectAsync(call.DnsEndPoint.Host, call.DnsEndPoint.Port, proxy ?? ProxySettings.None, token),
             SslOptions = Tls(access.Ca, _client),
         };
-        _sockets = new HttpMessageInvoker(new UpgradeRefusals(handler), disposeHandler: false);
+        _sockets = new HttpMessageInvoker(new WebSocketRejectionHandler(handler), disposeHandler: false);
         _http = new HttpClient(SimulationWatch.Wrap(new RetryAfterHandler(handler, time)))
         {
             Timeout = Timeout.InfiniteTimeSpan,

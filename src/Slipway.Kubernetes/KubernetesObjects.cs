@@ -255,7 +255,7 @@ internal static class PodProblems
     private static string Exit(JsonNode terminated)
     {
         var reason = Text(terminated["reason"]);
-        var cause = LastWords.FindCause(Text(terminated["message"]));
+        var cause = ExitCauseParser.FindCause(Text(terminated["message"]));
         return $"exit code {(int?)terminated["exitCode"]}"
             + (reason is "" or "Error" ? "" : $" ({Clean(reason)})")
             + (cause.Length == 0 ? "" : $": {Clean(cause)}");

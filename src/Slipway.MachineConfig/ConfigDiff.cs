@@ -67,8 +67,8 @@ public static class ConfigDiff
         {
             Style = document.Root.Style,
         };
-        var field = ShownField.Document(document.Kind);
-        var text = OneLine.Write(content, field);
+        var field = FieldRedactionRule.Document(document.Kind);
+        var text = DiffValueFormatter.Write(content, field);
         var change = new ConfigChange
         {
             Kind = kind,

@@ -24,13 +24,18 @@ public static class ConfigRedactor
         MachineConfigText.Write(
             MachineConfigText
                 .ParseOrThrow("config", config)
-                .Select(document => document with { Root = (YamlMappingNode)ShownField.Document(document.Kind).Mask(document.Root) })
+                .Select(document =>
+                    document with
+                    {
+                        Root = (YamlMappingNode)FieldRedactionRule.Document(document.Kind).Mask(document.Root),
+                    }
+                )
         );
 
     /// <summary>Masks other YAML, such as chart values, by the same rule as a machine config.</summary>
     public static string RedactOther(string yaml) =>
         YamlText.Load("values", yaml, new List<Diagnostic>()) is [YamlMappingNode root]
-            ? ConfigWriter.Write((YamlMappingNode)ShownField.Untyped.Mask(root))
+            ? ConfigWriter.Write((YamlMappingNode)FieldRedactionRule.Untyped.Mask(root))
             : $"{Sensitive.Mask}\n";
 
     /// <summary>Masks the secrets in a message of another program: keys in URLs, private keys and <c>TOKEN=value</c>.</summary>

@@ -12,5 +12,5 @@ public sealed record PatchSource(string Name, string Text)
     internal bool IsDecrypted { get; init; }
 
     /// <summary>The cached documents of the text, when many nodes share it.</summary>
-    internal ReadPatch? Read { get; init; }
+    internal ParsedSharedPatch? Read { get; init; }
 }

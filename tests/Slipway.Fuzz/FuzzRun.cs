@@ -72,7 +72,7 @@ internal static class FuzzRun
     private static void Keep(string finds, Dictionary<string, int> laws, PatchInput input, Exception error)
     {
         var law =
-            error is BrokenLawException
+            error is BrokenInvariantException
                 ? error.Message.Split('\n')[0]
                 : $"{error.GetType().Name} {error.StackTrace?.Split('\n')[0].Trim()}";
         var times = laws[law] = laws.GetValueOrDefault(law) + 1;

@@ -6,10 +6,10 @@ using Slipway.Testing.Fuzzing;
 // `run` needs nothing else; `afl` is what afl-fuzz starts, on assemblies that afl.sh has instrumented.
 var file = new Argument<string>("file") { Description = "an input that a fuzzer kept" };
 var replay = new Command("replay", "Try one input again") { file };
-replay.SetAction(parsed => Console.WriteLine(PatchLaws.Check(PatchInput.Parse(File.ReadAllText(parsed.GetValue(file)!)))));
+replay.SetAction(parsed => Console.WriteLine(PatchInvariants.Check(PatchInput.Parse(File.ReadAllText(parsed.GetValue(file)!)))));
 
 var afl = new Command("afl", "Serve afl-fuzz; see afl.sh");
-afl.SetAction(_ => Fuzzer.OutOfProcess.Run(text => PatchLaws.Check(PatchInput.Parse(text))));
+afl.SetAction(_ => Fuzzer.OutOfProcess.Run(text => PatchInvariants.Check(PatchInput.Parse(text))));
 
 var folder = new Argument<string>("folder");
 var seeds = new Command("seeds", "Write the built-in inputs to a folder, for afl-fuzz") { folder };

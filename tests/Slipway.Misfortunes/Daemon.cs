@@ -6,7 +6,7 @@ using Slipway.Misfortunes.Simulation;
 namespace Slipway.Misfortunes;
 
 /// <summary>'slipway serve' with a spec and a state folder of its own. It runs whenever time passes, also during a command.</summary>
-internal sealed class Daemon(Desk desk, Site site, Referee referee, Story story)
+internal sealed class Daemon(Workstation desk, Site site, InvariantChecker referee, ScenarioLog story)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMinutes(3);
 
@@ -18,12 +18,12 @@ internal sealed class Daemon(Desk desk, Site site, Referee referee, Story story)
 
     private TaskCompletionSource _saved = new();
 
-    public Sheet Spec { get; private set; } = new([]);
+    public EditableSpec Spec { get; private set; } = new([]);
 
     public RepairState State => _repairer.State;
 
     /// <summary>As 'serve' watches its files, a check follows at once.</summary>
-    public void Save(Sheet spec)
+    public void Save(EditableSpec spec)
     {
         referee.Specs.Save(Spec = spec);
         _saved.TrySetResult();

@@ -5,7 +5,7 @@ using Slipway.Misfortunes;
 const string Command = "dotnet run -c Release --project tests/Slipway.Misfortunes --";
 
 SteppedClock.UseOneThread();
-using var desk = new Desk { Screen = args is [.., "--screen"] ? Console.Out : null };
+using var desk = new Workstation { Screen = args is [.., "--screen"] ? Console.Out : null };
 
 // Else the signal would only interrupt the command that is being played.
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Exit(130));
@@ -37,7 +37,7 @@ static bool AreNumbers(string[] words) => words.All(word => int.TryParse(word, o
 async Task<int> PlayAsync(int[] seeds, bool isSample = false)
 {
     var count = seeds.Length;
-    var operations = hasPairs ? PairGame.Operations.Concat(PairGame.Nights) : Game.Operations.Concat(DaemonGame.Operations);
+    var operations = hasPairs ? PairScenario.Operations.Concat(PairScenario.Nights) : Scenario.Operations.Concat(DaemonScenario.Operations);
     var (failed, successes) = (0, operations.Where(_ => !isSample).ToDictionary(operation => operation, _ => new List<int>()));
     var maxSteps = 0;
     foreach (var seed in seeds)
@@ -76,7 +76,7 @@ async Task<int> PlayScenesAsync(string filter)
     var (scenes, failed) = (Scene.All.Where(scene => $"{scene}".Contains(filter, StringComparison.Ordinal)).ToList(), 0);
     foreach (var scene in scenes)
     {
-        var story = await new ConditionGame(scene, desk).PlayAsync();
+        var story = await new ConditionScenario(scene, desk).PlayAsync();
         if (story.Faults is [var fault, ..])
         {
             failed++;
@@ -90,15 +90,15 @@ async Task<int> PlayScenesAsync(string filter)
     return failed == 0 && scenes.Count > 0 ? 0 : 1;
 }
 
-Task<Story> PlayOneAsync(int seed) =>
+Task<ScenarioLog> PlayOneAsync(int seed) =>
     hasPairs ? PlayPairAsync(seed)
-    : seed % 4 == 0 ? new DaemonGame(seed, desk).PlayAsync()
-    : new Game(seed, desk).PlayAsync();
+    : seed % 4 == 0 ? new DaemonScenario(seed, desk).PlayAsync()
+    : new Scenario(seed, desk).PlayAsync();
 
-async Task<Story> PlayPairAsync(int seed)
+async Task<ScenarioLog> PlayPairAsync(int seed)
 {
-    var story = await new PairGame(seed, desk).PlayAsync();
-    story.Append(await new PairGame(seed, desk).PlayNightsAsync(seed));
+    var story = await new PairScenario(seed, desk).PlayAsync();
+    story.Append(await new PairScenario(seed, desk).PlayNightsAsync(seed));
     return story;
 }
 

@@ -25,7 +25,7 @@ internal static partial class ConfigReader
         var config = ConfigSection.Read(root, AgentConfig.Default, Config);
         if (file.Findings.Count == 0)
         {
-            Contradictions.Report(config, root);
+            ConfigConflicts.Report(config, root);
         }
 
         return new ConfigResult(

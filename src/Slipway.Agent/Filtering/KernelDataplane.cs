@@ -15,13 +15,13 @@ namespace Slipway.Agent.Filtering;
 /// </summary>
 internal sealed class KernelDataplane(string objectPath, string pins) : IDataplane
 {
-    // The FollowPacer thread polls the followed interfaces concurrently with the agent's loop.
+    // The XdpSlotPoller thread polls the followed interfaces concurrently with the agent's loop.
     private readonly Lock _gate = new();
     private readonly Nics _nics = new();
     private readonly Dictionary<uint, string> _names = [];
     private NodeFilter? _node;
     private NicKeeper? _keeper;
-    private FollowPacer? _pacer;
+    private XdpSlotPoller? _pacer;
     private PeerTableFill? _fill;
     private FilterPlan? _inForce;
     private IReadOnlyDictionary<PoolId, double> _shares = new Dictionary<PoolId, double>();
@@ -100,7 +100,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
             var statuses = _keeper.Keep(wanted, all, problem);
             if (_pacer is null && _keeper.Follows)
             {
-                _pacer = new FollowPacer(PollFollowed);
+                _pacer = new XdpSlotPoller(PollFollowed);
             }
 
             return statuses;

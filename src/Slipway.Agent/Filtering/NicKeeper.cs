@@ -15,7 +15,7 @@ internal sealed class NicKeeper(NodeFilter node)
     /// <summary>The backoff after a failed attach to a followed slot, which would otherwise be retried every few milliseconds.</summary>
     private const long RestMilliseconds = 1000;
 
-    private readonly Dictionary<int, KeptNic> _kept = [];
+    private readonly Dictionary<int, ManagedNic> _kept = [];
     private bool _isDetachedFromOthers;
 
     /// <summary>True if any interface follows another program's XDP slot. Such slots must be polled between the agent's rounds.</summary>
@@ -93,7 +93,7 @@ internal sealed class NicKeeper(NodeFilter node)
             _isDetachedFromOthers = false;
         }
 
-        bool IsWanted(int keptIndex, KeptNic kept) => wanted.Any(target => target.Nic.Index == keptIndex && target.Nic.Key == kept.Key);
+        bool IsWanted(int keptIndex, ManagedNic kept) => wanted.Any(target => target.Nic.Index == keptIndex && target.Nic.Key == kept.Key);
     }
 
     /// <summary>
@@ -118,11 +118,11 @@ internal sealed class NicKeeper(NodeFilter node)
         }
     }
 
-    private KeptNic GetOrAdd(Nic nic, SlotPolicy slot)
+    private ManagedNic GetOrAdd(Nic nic, SlotPolicy slot)
     {
         if (!_kept.TryGetValue(nic.Index, out var known))
         {
-            known = new KeptNic(nic.Key, node.Guard(nic)) { Slot = slot };
+            known = new ManagedNic(nic.Key, node.Guard(nic)) { Slot = slot };
             _kept[nic.Index] = known;
         }
 
@@ -169,7 +169,7 @@ internal sealed class NicKeeper(NodeFilter node)
 
 /// <summary>An interface that the agent manages, with the result of its last attach.</summary>
 /// <param name="Key">The device's identity. The interface index is not enough, because another device can reuse it.</param>
-internal sealed record KeptNic(string Key, AttachedInterface Guard)
+internal sealed record ManagedNic(string Key, AttachedInterface Guard)
 {
     public SlotPolicy Slot { get; set; }
 

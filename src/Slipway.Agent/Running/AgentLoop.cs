@@ -28,7 +28,7 @@ internal sealed partial class AgentLoop(
     private static readonly TimeSpan s_firstRefresh = TimeSpan.FromSeconds(10);
     private const int SamplesARound = 256;
 
-    private readonly ConfigWatch _watch = new(paths.Config, new KeptConfig(paths.KeptConfig), time);
+    private readonly ConfigWatch _watch = new(paths.Config, new FallbackConfig(paths.KeptConfig), time);
     private readonly AffinityKeeper _affinity = new(paths.AffinityMemory);
     private readonly StatusFiles _files = new(time);
     private readonly List<string> _problems = [];

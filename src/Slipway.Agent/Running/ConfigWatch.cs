@@ -9,7 +9,7 @@ namespace Slipway.Agent.Running;
 /// is invalid, the last valid configuration stays active; at startup, that is the copy saved by an earlier agent. Removing the file changes
 /// nothing while the agent runs, but at startup a missing or empty file turns the filter off.
 /// </summary>
-internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider time)
+internal sealed class ConfigWatch(string path, FallbackConfig kept, TimeProvider time)
 {
     private const int MaxFindings = 50;
 

@@ -6,7 +6,7 @@ namespace Slipway.Agent.Stake;
 /// <summary>
 /// The on-disk form of the last valid stake table. It holds only the stakes, and omits data that may change while the agent is down.
 /// </summary>
-internal sealed record KeptStake
+internal sealed record CachedStake
 {
     public required DateTimeOffset TakenAt { get; init; }
 
@@ -26,20 +26,20 @@ internal sealed class StakeCache(string path)
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Write(StakeTable table)
     {
-        var kept = new KeptStake
+        var kept = new CachedStake
         {
             TakenAt = table.TakenAt,
             Source = table.Source,
             Lamports = table.Stakes.ToDictionary(stake => stake.Address.ToString(), stake => stake.Lamports),
         };
-        AtomicFile.Write(Path, file => JsonSerializer.Serialize(file, kept, AgentJson.Default.KeptStake));
+        AtomicFile.Write(Path, file => JsonSerializer.Serialize(file, kept, AgentJson.Default.CachedStake));
     }
 
     public StakeTable? Read()
     {
         try
         {
-            var kept = JsonSerializer.Deserialize(BoundedFile.Read(Path, LargestFile), AgentJson.Default.KeptStake);
+            var kept = JsonSerializer.Deserialize(BoundedFile.Read(Path, LargestFile), AgentJson.Default.CachedStake);
             // The serializer accepts null for a required property.
             return kept is { Source: not null, Lamports: not null }
                 ? new StakeTable

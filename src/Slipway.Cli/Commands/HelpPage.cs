@@ -8,7 +8,7 @@ using Slipway.Cli.Output;
 namespace Slipway.Cli.Commands;
 
 /// <summary>Prints a command's help. The library's help has no groups or examples.</summary>
-/// <param name="width">The terminal's width, or <see cref="Narrow.Unlimited"/> for a pipe or a file.</param>
+/// <param name="width">The terminal's width, or <see cref="TextWrapping.Unlimited"/> for a pipe or a file.</param>
 internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 {
     /// <summary>On a terminal, a longer name is printed on its own line, to leave room for the descriptions.</summary>
@@ -27,7 +27,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
     {
         var path = PathTo(command);
         var commands = command.Subcommands.Where(below => !below.Hidden).ToList();
-        yield return [.. Narrow.Wrap(command.Description ?? "", 0, width)];
+        yield return [.. TextWrapping.Wrap(command.Description ?? "", 0, width)];
         yield return ["Usage:", .. Usage(command, string.Join(' ', path.Skip(1).Select(step => step.Name).Prepend("slipway")))];
         if (command is RootCommand)
         {
@@ -117,7 +117,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
     private List<string> List(string title, IEnumerable<(string Name, string Text)> entries, int leastWidth = 0)
     {
         var rows = entries.ToList();
-        var maxNameLength = width == Narrow.Unlimited ? int.MaxValue : LongestName;
+        var maxNameLength = width == TextWrapping.Unlimited ? int.MaxValue : LongestName;
         var column = rows.Select(row => Math.Min(row.Name.Length, maxNameLength)).Append(leastWidth).Max() + 4;
         List<string> lines = rows.Count > 0 ? [$"{title}:"] : [];
         foreach (var (name, text) in rows)
@@ -129,7 +129,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
                 lead = "";
             }
 
-            var wrapped = Narrow.Wrap(text, column, width);
+            var wrapped = TextWrapping.Wrap(text, column, width);
             lines.AddRange(wrapped.Select((line, index) => ((index == 0 ? lead : "").PadRight(column) + line).TrimEnd()));
         }
 
@@ -141,7 +141,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
     {
         const string Indent = "    ";
         const string GoesOn = " \\";
-        foreach (var comment in Narrow.Wrap(example.Purpose, Indent.Length, width))
+        foreach (var comment in TextWrapping.Wrap(example.Purpose, Indent.Length, width))
         {
             yield return $"  # {comment}";
         }

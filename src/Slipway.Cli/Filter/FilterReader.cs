@@ -67,7 +67,7 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
         {
             var port = fleet.Node(node);
             var began = time.GetUtcNow();
-            var read = await TimedStatus.ReadAsync(port, known: null, cancellationToken);
+            var read = await FilterStatusReading.ReadAsync(port, known: null, cancellationToken);
             if (tables && (await port.ReadFilesAsync([TablesFile], cancellationToken))[TablesFile].Text is { } text)
             {
                 report = report with { Tables = AgentFiles.Tables(text) };
@@ -107,7 +107,12 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
     private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
         FilterProtection.Decide(await node.ObserveAsync(ObservationDepth.Full, cancellationToken)).State == FilterState.Missing;
 
-    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, FilterStatus? judged, DateTimeOffset byOurClock)
+    private static NodeFilterReport Evaluate(
+        NodeFilterReport report,
+        FilterStatusReading read,
+        FilterStatus? judged,
+        DateTimeOffset byOurClock
+    )
     {
         var file = read.File;
         var now = read.Now ?? byOurClock;
@@ -142,9 +147,9 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
             problems.Add($"the agent rejected its configuration: {status.Config.Findings[0]}");
         }
 
-        if (judged is not null && BlindFilter.Find(judged) is { } blind)
+        if (judged is not null && UnparsedPacketDetector.Find(judged) is { } blind)
         {
-            problems.Add($"{blind}; {BlindFilter.SuggestFix(report.Upgrade)}");
+            problems.Add($"{blind}; {UnparsedPacketDetector.SuggestFix(report.Upgrade)}");
         }
 
         return report with

@@ -223,7 +223,7 @@ public sealed class CliOutput : IDisposable
         text = ConsoleLines.Flatten(Commands.Complete(Redactor.Redact(text)));
         var style = Style.Parse(color);
         var indent = Math.Max(label.Length, 2);
-        var lines = Narrow.Wrap(CommandPrinter.KeepWhole(text), indent, Notes.GetWidth());
+        var lines = TextWrapping.Wrap(CommandPrinter.KeepWhole(text), indent, Notes.GetWidth());
         Notes.Write(new Text(label, style));
         Notes.WriteLine(string.Join($"\n{new string(' ', indent)}", lines), label.Length == 0 ? style : Style.Plain);
         _error.Flush();

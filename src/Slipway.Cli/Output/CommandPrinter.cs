@@ -78,7 +78,7 @@ internal sealed partial class CommandPrinter
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.AddOptions(command) : command;
 
     /// <summary>Prevents wrapping inside commands, because a partly pasted command would do something different.</summary>
-    public static string KeepWhole(string text) => Command().Replace(text, command => Narrow.Whole(command.Value));
+    public static string KeepWhole(string text) => Command().Replace(text, command => TextWrapping.Whole(command.Value));
 
     /// <summary>Splits a text into commands and the prose between them.</summary>
     public static IEnumerable<(string Text, bool IsCommand)> Split(string text) =>

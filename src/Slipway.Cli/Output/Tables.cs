@@ -58,18 +58,21 @@ internal static class Tables
     /// </summary>
     private static int Size(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~') ? text.GetCellWidth() : text.Length;
 
-    private static Laid Measure<T>(Column<T> column, List<T> items)
+    private static ColumnLayout Measure<T>(Column<T> column, List<T> items)
     {
         List<Cell> cells = [.. items.Select(item => new Cell(Lines(column.Text(item)), column.Tint?.Invoke(item) ?? Color.Default))];
         var widest = cells.SelectMany(cell => cell.Lines).Append(column.Title).Max(Size);
-        return new Laid(column.Title, cells, column.IsDetail, column.FigureWidth > 0) { Width = Math.Max(widest, column.FigureWidth) };
+        return new ColumnLayout(column.Title, cells, column.IsDetail, column.FigureWidth > 0)
+        {
+            Width = Math.Max(widest, column.FigureWidth),
+        };
 
         // Escape before measuring, because the escape sequences add width.
         static string[] Lines(string? text) => Array.ConvertAll(text?.ReplaceLineEndings("\n").Split('\n') ?? [], PlainText.Escape);
     }
 
     /// <summary>Chooses the columns that fit in the row. The first column always stays, because it identifies the row.</summary>
-    private static List<Laid> Fit(List<Laid> all, int width)
+    private static List<ColumnLayout> Fit(List<ColumnLayout> all, int width)
     {
         var kept = all.ToList();
         while (Excess() is > 0 and var excess)
@@ -98,7 +101,7 @@ internal static class Tables
         int Excess() => kept.Sum(column => column.Width + Gap.Length) - Gap.Length - width;
     }
 
-    private static void WriteRow(TintedText text, List<Laid> columns, Func<Laid, Cell> cellIn)
+    private static void WriteRow(TintedText text, List<ColumnLayout> columns, Func<ColumnLayout, Cell> cellIn)
     {
         var cells = columns.ConvertAll(column => cellIn(column).WrapTo(column.Width));
         var height = cells.Max(cell => cell.Lines.Length);
@@ -123,7 +126,7 @@ internal static class Tables
         }
     }
 
-    private static void WriteBeneath(TintedText text, List<Laid> columns, int row, int width)
+    private static void WriteBeneath(TintedText text, List<ColumnLayout> columns, int row, int width)
     {
         var told = columns.FindAll(column => column.Cells[row].Lines.Any(line => line.Length > 0));
         var room = width - Gap.Length;
@@ -154,7 +157,9 @@ internal static class Tables
 
     /// <summary>Breaks between words, and inside a word that is wider than a line.</summary>
     private static IEnumerable<string> Break(string text, int width) =>
-        Size(text) <= width ? [text] : Narrow.Wrap(text, 0, width).SelectMany(line => line.Chunk(width), (_, part) => new string(part));
+        Size(text) <= width
+            ? [text]
+            : TextWrapping.Wrap(text, 0, width).SelectMany(line => line.Chunk(width), (_, part) => new string(part));
 
     private sealed record Cell(string[] Lines, Color Tint)
     {
@@ -198,7 +203,7 @@ internal static class Tables
     }
 
     /// <summary>A column with its cells, and the width that it gets.</summary>
-    private sealed class Laid(string title, IReadOnlyList<Cell> cells, bool isDetail, bool isFigure)
+    private sealed class ColumnLayout(string title, IReadOnlyList<Cell> cells, bool isDetail, bool isFigure)
     {
         public string Title => title;
 

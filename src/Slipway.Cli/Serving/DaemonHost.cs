@@ -124,7 +124,13 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
             var watcher = provider.GetRequiredService<DriftWatcher>();
             var repairs = provider.GetRequiredService<RepairService>();
             var webhook = provider.GetService<Webhook>();
-            var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, _commands, GetLog<Announcer>(provider));
+            var announcer = new ValidatorEventPublisher(
+                webhook,
+                _metrics.Failovers,
+                context.Output.Redactor,
+                _commands,
+                GetLog<ValidatorEventPublisher>(provider)
+            );
             return new FailoverService(cluster, CreateLoop, hasWebhook: webhook is not null, _time);
 
             VoteLoop CreateLoop() => new(context, cluster, watcher, repairs, leadership, settings.Fence, announcer);

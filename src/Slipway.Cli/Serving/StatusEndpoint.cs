@@ -76,16 +76,16 @@ internal sealed class StatusEndpoint(
         return await new FilterReader(session.Fleet, session.Spec, time).ReadWithinAsync(nodes, s_patience);
     }
 
-    private async Task<PairHistory[]> ReadPairsAsync()
+    private async Task<FailoverStatus[]> ReadPairsAsync()
     {
         await using var lease = cluster.BorrowLastGood();
         using var patience = new CancellationTokenSource(s_patience, time);
         var kubernetes = cluster.HasKeys ? lease?.Kubernetes : null;
         var voting = lease?.Session.Spec.Validators.Where(validator => validator.VoteAccount is not null) ?? [];
-        return await Task.WhenAll(voting.Select(validator => PairHistory.ReadAsync(validator, kubernetes, patience.Token)));
+        return await Task.WhenAll(voting.Select(validator => FailoverStatus.ReadAsync(validator, kubernetes, patience.Token)));
     }
 
-    private sealed record Reading(Task<IReadOnlyList<NodeFilterReport>?> Filters, Task<PairHistory[]> Pairs, Moment Started)
+    private sealed record Reading(Task<IReadOnlyList<NodeFilterReport>?> Filters, Task<FailoverStatus[]> Pairs, Moment Started)
     {
         public Task Whole { get; } = Task.WhenAll(Filters, Pairs);
     }

@@ -22,7 +22,7 @@ internal sealed record StatusContent(ClusterView? View, string? Problem, RepairS
     /// <summary>The reports of the packet filters; null if they could not be queried.</summary>
     public IReadOnlyList<NodeFilterReport>? Filters { get; init; }
 
-    public IReadOnlyList<PairHistory> Pairs { get; init; } = [];
+    public IReadOnlyList<FailoverStatus> Pairs { get; init; } = [];
 
     /// <summary>The name of the leader; null unless another daemon is the leader.</summary>
     public string? OtherLeader { get; init; }
@@ -270,7 +270,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             _ => "bad",
         };
 
-    private string Card(PairHistory pair)
+    private string Card(FailoverStatus pair)
     {
         var name = pair.Validator.Name;
         var mode = pair.Validator.Failover;

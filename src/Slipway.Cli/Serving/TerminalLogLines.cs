@@ -23,7 +23,7 @@ internal sealed class TerminalLogLines(int width, bool color, TimeProvider time)
         var now = time.GetUtcNow().ToString("MMM dd HH:mm:ss", CultureInfo.InvariantCulture);
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception) + (logEntry.Exception is { } error ? $": {error}" : "");
         var entry = CommandPrinter.KeepWhole(PlainText.Escape(ConsoleLines.Flatten($"{now} {level}{message}")));
-        var text = string.Join($"\n{Indent}", Narrow.Wrap(entry, Indent.Length, width));
+        var text = string.Join($"\n{Indent}", TextWrapping.Wrap(entry, Indent.Length, width));
         textWriter.Write(color && code.Length > 0 ? $"{code}{text}\e[0m\n" : $"{text}\n");
     }
 }

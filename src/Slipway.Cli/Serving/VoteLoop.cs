@@ -21,7 +21,7 @@ internal sealed class VoteLoop(
     RepairService repairs,
     Leadership leadership,
     IPowerFence? fence,
-    Announcer announcer
+    ValidatorEventPublisher announcer
 ) : ILeader
 {
     /// <summary>The number of errors in a series after which an operator is alerted.</summary>
@@ -64,7 +64,8 @@ internal sealed class VoteLoop(
             ListApprovals = () => repairs.State.Approvals,
         };
 
-    private NewsRelay Relay => field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
+    private NotificationRelay Relay =>
+        field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
 
     private DaemonRole Role =>
         _leaderToken switch
@@ -168,7 +169,7 @@ internal sealed class VoteLoop(
             var text =
                 $"This daemon does not have the cluster's keys, so it cannot see the votes of {name} or fail over. Run "
                 + "a daemon with the keys.";
-            Watch.ReportDaemonProblem(new(NewsKind.NeedsPerson, name, text));
+            Watch.ReportDaemonProblem(new(ValidatorNotificationKind.NeedsPerson, name, text));
         }
 
         _lastFailoverMode = validator.Failover;
@@ -182,7 +183,9 @@ internal sealed class VoteLoop(
         {
             var text = $"The daemon cannot load its spec, and can watch {name} with the last valid spec for less than a day.";
             Watch.ReportDaemonProblem(
-                new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate))
+                new ValidatorNotification(ValidatorNotificationKind.NeedsPerson, name, text).With(
+                    new("to see why, run", AdvisedCommand.Validate)
+                )
             );
         }
 
@@ -204,10 +207,12 @@ internal sealed class VoteLoop(
 
     private void CallPerson(string name, string reason) =>
         Watch.ReportDaemonProblem(
-            new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs an operator: {reason}.").With(SwitchHint.SeeStatus(name))
+            new ValidatorNotification(ValidatorNotificationKind.NeedsPerson, name, $"{name} needs an operator: {reason}.").With(
+                SwitchHint.SeeStatus(name)
+            )
         );
 
-    private void Tell(ValidatorNews news)
+    private void Tell(ValidatorNotification news)
     {
         announcer.Note(news);
         Relay.Pass(news, Role);

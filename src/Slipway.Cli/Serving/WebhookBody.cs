@@ -14,7 +14,7 @@ internal static class WebhookBody
     /// </summary>
     private const int LongestText = 800;
 
-    public static string Write(string cluster, ValidatorNews news, CommandPrinter commands)
+    public static string Write(string cluster, ValidatorNotification news, CommandPrinter commands)
     {
         var text = Shorten($"Cluster {cluster}: {commands.Complete(news.Text)}");
         string[] parts = news.Command is { } command ? [text, commands.CompleteLine($"{command}")] : [text];

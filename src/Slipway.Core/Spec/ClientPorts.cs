@@ -14,7 +14,7 @@ internal static class ClientPorts
     /// <param name="protocol">"udp" or "tcp".</param>
     public static IReadOnlyList<PortRange> ListAdditional(ClusterSpec spec, IEnumerable<NodeSpec> nodes, string protocol)
     {
-        var named = Opening.All(spec.Policies).Where(opening => opening.Protocol == protocol).Select(opening => opening.Ports);
+        var named = PortOpening.All(spec.Policies).Where(opening => opening.Protocol == protocol).Select(opening => opening.Ports);
         PortRange[] rpc = protocol == "tcp" ? [spec.Policies.Rpc] : [];
         return [.. ListBuildPorts(nodes, protocol, except: [spec.Policies.Gossip, .. rpc, .. named.OfType<PortRange>()])];
     }

@@ -134,7 +134,8 @@ public static partial class SpecAccess
     {
         var shape = Requiring(ClusterKeys.Root.Shape, keys, innerKeys);
         return
-            new ShapeReader(findings, new KeyPlaces(shape)).Read("", new YamlMappingNode(entries), shape) is { } read && !findings.HasErrors
+            new ShapeReader(findings, new MisplacedKeyHints(shape)).Read("", new YamlMappingNode(entries), shape) is { } read
+            && !findings.HasErrors
             ? ClusterKeys.Root.Read(read)
             : null;
     }

@@ -65,7 +65,8 @@ public static class SpecReader
         var findings = new SpecFindings(file);
         if (
             Root(text, file, findings) is not { } root
-            || new ShapeReader(findings, new KeyPlaces(ClusterKeys.Root.Shape)).Read("", root, ClusterKeys.Root.Shape) is not { } value
+            || new ShapeReader(findings, new MisplacedKeyHints(ClusterKeys.Root.Shape)).Read("", root, ClusterKeys.Root.Shape)
+                is not { } value
         )
         {
             return new SpecResult(null, findings.Sorted);

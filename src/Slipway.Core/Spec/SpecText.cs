@@ -28,7 +28,7 @@ public static class SpecText
         }
 
         var newLine = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
-        var places = new YamlPlaces(text);
+        var places = new YamlTextPositions(text);
         var entry = $"{key}: {value}";
         switch (root.Find(section))
         {
@@ -49,7 +49,7 @@ public static class SpecText
     /// <summary>Adds an entry in the mapping's own style. The entry goes first, or second if the first key is 'name'.</summary>
     internal static string AddEntry(string text, YamlMappingNode map, string entry)
     {
-        var places = new YamlPlaces(text);
+        var places = new YamlTextPositions(text);
         if (map.Children.Count == 0)
         {
             return text.Insert(places.End(map) - 1, entry);

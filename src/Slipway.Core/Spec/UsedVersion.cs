@@ -49,7 +49,7 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
         : isAllowed ? null
         : $"update Slipway, or set '{AllowKey}: true' to treat {Version.Line} as {Product.Last.Line}";
 
-    private Diagnostic DescribeEnd(KnownLine release, ClusterSpec spec, string file)
+    private Diagnostic DescribeEnd(KnownMinorVersion release, ClusterSpec spec, string file)
     {
         var place = FindPlace(spec);
         var endOfLife = VersionTable.Format(release.Ends!.Value);

@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Comparing;
 internal sealed record ChangedNode(ConfigChange Change, YamlNode? Before, YamlNode? After)
 {
     /// <summary>Decides how much of the values may be shown.</summary>
-    public required ShownField Field { get; init; }
+    public required FieldRedactionRule Field { get; init; }
 
     /// <summary>The value that was added or removed; null when it was changed.</summary>
     public YamlNode? Node => Change.Kind == ChangeKind.Changed ? null : Before ?? After;

@@ -16,13 +16,13 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
 
     public void Compare(ConfigDocument before, ConfigDocument after)
     {
-        Values(TalosTypes.Talos.Document(before.Kind), before.Root, after.Root, new Place("", ShownField.Document(before.Kind)));
+        Values(TalosTypes.Talos.Document(before.Kind), before.Root, after.Root, new Place("", FieldRedactionRule.Document(before.Kind)));
     }
 
     /// <summary>
     /// A value's path and its redaction rule. The path is masked too, because a key or an element's name can be a URL with a password.
     /// </summary>
-    private readonly record struct Place(string Path, ShownField Field)
+    private readonly record struct Place(string Path, FieldRedactionRule Field)
     {
         public Place Below(string key, YamlMappingNode siblings) =>
             new(Path.Length == 0 ? SecretText.Mask(key) : $"{Path}.{SecretText.Mask(key)}", Field.Child(key, siblings));
@@ -45,7 +45,7 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
                 Lists(type, left, right, place);
                 break;
             case (not null, not null) when place.Field.AgentSettings(before) is { } left && place.Field.AgentSettings(after) is { } right:
-                Maps(MergeType.Any, left, right, place with { Field = ShownField.Untyped });
+                Maps(MergeType.Any, left, right, place with { Field = FieldRedactionRule.Untyped });
                 break;
             case (not null, not null):
                 if (!DecodedValue.Same(type, before, after))
@@ -175,12 +175,12 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
         changes.Add(new ChangedNode(change, before, after) { Field = place.Field });
     }
 
-    private static (string? Before, string? After) Describe(YamlNode? before, YamlNode? after, ShownField field) =>
+    private static (string? Before, string? After) Describe(YamlNode? before, YamlNode? after, FieldRedactionRule field) =>
         (before, after) switch
         {
-            (not null, not null) => OneLine.Write(before, after, field),
-            (not null, null) => (OneLine.Write(before, field), null),
-            (null, not null) => (null, OneLine.Write(after, field)),
+            (not null, not null) => DiffValueFormatter.Write(before, after, field),
+            (not null, null) => (DiffValueFormatter.Write(before, field), null),
+            (null, not null) => (null, DiffValueFormatter.Write(after, field)),
             _ => (null, null),
         };
 }

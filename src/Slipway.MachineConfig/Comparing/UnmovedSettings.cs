@@ -120,7 +120,7 @@ internal static class UnmovedSettings
         };
 
     /// <summary>Lists one change for each setting. A list counts as one setting.</summary>
-    private static IEnumerable<ConfigChange> List(ConfigChange whole, YamlNode? node, string path, ShownField field) =>
+    private static IEnumerable<ConfigChange> List(ConfigChange whole, YamlNode? node, string path, FieldRedactionRule field) =>
         node switch
         {
             null => [],
@@ -137,8 +137,8 @@ internal static class UnmovedSettings
                 whole with
                 {
                     Path = path,
-                    Before = whole.Kind == ChangeKind.Removed ? OneLine.Write(node, field) : null,
-                    After = whole.Kind == ChangeKind.Added ? OneLine.Write(node, field) : null,
+                    Before = whole.Kind == ChangeKind.Removed ? DiffValueFormatter.Write(node, field) : null,
+                    After = whole.Kind == ChangeKind.Added ? DiffValueFormatter.Write(node, field) : null,
                     IsMoved = false,
                 },
             ],

@@ -13,7 +13,7 @@ internal sealed class SourceMap(SourceMap? shared = null)
 
     private readonly HashSet<YamlNode> _shared = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Marks documents from a patch that other cluster nodes also use (<see cref="ReadPatch"/>).</summary>
+    /// <summary>Marks documents from a patch that other cluster nodes also use (<see cref="ParsedSharedPatch"/>).</summary>
     public void Share(IEnumerable<ConfigDocument> documents) => _shared.UnionWith(documents.Select(document => document.Root));
 
     /// <summary>True for an unmodified document from a shared patch. Such a document is already validated.</summary>

@@ -53,7 +53,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
             hints.Add("workers never have this field: move the deletion to a patch for control planes, such as patches.controlPlane");
         }
 
-        if (document.IsLegacy && EarlierPlace.Around(path) is { } place && config.Any(other => other.Kind == place.Kind))
+        if (document.IsLegacy && LegacyFieldMapping.Around(path) is { } place && config.Any(other => other.Kind == place.Kind))
         {
             hints.Add($"on Talos {ReleaseLine.ForVersion(talos)} it is in {place.Now}: delete it there");
         }

@@ -37,7 +37,7 @@ internal static class KnownKindsRule
     }
 
     private static string OlderForm(ConfigDocument document) =>
-        EarlierPlace.FindPaths(document) is { Count: > 0 } paths
+        LegacyFieldMapping.FindPaths(document) is { Count: > 0 } paths
             ? $"on earlier versions, use {string.Join(" and ", paths)} of the v1alpha1 document"
             : "the v1alpha1 document has no such setting: leave it out for nodes of this version, or upgrade them";
 }

@@ -9,7 +9,7 @@ internal static class OldAndNewFormRule
 {
     public static void Check(ValidationContext context)
     {
-        foreach (var form in OldForm.All)
+        foreach (var form in LegacyFieldConflict.All)
         {
             foreach (var document in context.Documents.Where(document => Applies(form, document)))
             {
@@ -35,7 +35,7 @@ internal static class OldAndNewFormRule
     private static bool IsReportedOnChild(ValidationContext context, string path, YamlNode old) =>
         old is YamlMappingNode { Children.Count: > 0 } map
         && map.Children.Keys.All(key =>
-            OldForm.All.Any(form =>
+            LegacyFieldConflict.All.Any(form =>
                 form.Excluded.Any(excluded => excluded.Path == $"{path}.{key.KeyText()}")
                 && context.Documents.Any(document => Applies(form, document))
             )
@@ -51,9 +51,9 @@ internal static class OldAndNewFormRule
         {
             // Talos also rejects admissionControl next to a KubeAuthorizerConfig. Report only the document that the setting has moved to.
             if (
-                EarlierPlace.Around(path) is { } place
+                LegacyFieldMapping.Around(path) is { } place
                 && place.Kind != document.Kind
-                && OldForm.All.Any(form =>
+                && LegacyFieldConflict.All.Any(form =>
                     form.Kind == place.Kind && form.Excluded.Contains((path, null)) && context.Documents.Any(other => Applies(form, other))
                 )
             )
@@ -91,7 +91,7 @@ internal static class OldAndNewFormRule
     /// <summary>Lists the fields of an old section that neither its document nor any other document has.</summary>
     private static List<string> FindDroppedFields(ConfigDocument document, YamlNode old, string path)
     {
-        var replacesSection = EarlierPlace.All.Contains(new EarlierPlace(document.Kind, null, path));
+        var replacesSection = LegacyFieldMapping.All.Contains(new LegacyFieldMapping(document.Kind, null, path));
         if (!replacesSection || old is not YamlMappingNode section || TalosTypes.Talos.OfKind(document.Kind) is not { } type)
         {
             return [];
@@ -101,7 +101,7 @@ internal static class OldAndNewFormRule
         [
             .. from key in section.Children.Keys
             let name = key.KeyText()
-            where !type.Fields.ContainsKey(name) && EarlierPlace.Around($"{path}.{name}")?.Path == path
+            where !type.Fields.ContainsKey(name) && LegacyFieldMapping.Around($"{path}.{name}")?.Path == path
             select name,
         ];
     }
@@ -109,12 +109,12 @@ internal static class OldAndNewFormRule
     /// <summary>Returns the new location of a setting. Most fields kept their names when they moved.</summary>
     private static string NewName(ConfigDocument document, string path)
     {
-        var field = EarlierPlace.All.FirstOrDefault(place => place.Kind == document.Kind && place.Path == path)?.Field
+        var field = LegacyFieldMapping.All.FirstOrDefault(place => place.Kind == document.Kind && place.Path == path)?.Field
             ?? path[(path.LastIndexOf('.') + 1)..];
         return TalosTypes.Talos.OfKind(document.Kind)?.Fields.ContainsKey(field) == true ? $"{document.Label}.{field}" : document.Label;
     }
 
-    private static bool Applies(OldForm form, ConfigDocument document) =>
+    private static bool Applies(LegacyFieldConflict form, ConfigDocument document) =>
         document.Kind == form.Kind
         && (form.Name is null || document.Name == form.Name)
         && (form.Field is null || document.Root.Find(form.Field) is YamlMappingNode { Children.Count: > 0 });

@@ -23,7 +23,7 @@ internal sealed class ValidationContext(
     /// <summary>Masks for values that may be secrets; keyed by node identity, since other nodes may have the same text.</summary>
     private readonly Lazy<Dictionary<object, string>> _masked = new(() =>
         documents
-            .SelectMany(document => ShownField.Document(document.Kind).Masked(document.Root))
+            .SelectMany(document => FieldRedactionRule.Document(document.Kind).Masked(document.Root))
             .DistinctBy(masked => (object)masked.Value, ReferenceEqualityComparer.Instance)
             .ToDictionary(masked => (object)masked.Value, masked => masked.Shown, ReferenceEqualityComparer.Instance)
     );

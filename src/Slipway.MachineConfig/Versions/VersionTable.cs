@@ -21,7 +21,7 @@ internal sealed class VersionTable
         Solana =
         [
             .. rows["Solana"]
-                .Select(row => new SolanaFloor(
+                .Select(row => new SolanaVersionRequirement(
                     row["cluster"],
                     ReleaseVersion.Parse(row["oldest"]),
                     ReleaseLine.Parse(row["recommended"]),
@@ -49,7 +49,7 @@ internal sealed class VersionTable
     public KnownProduct Agave { get; }
 
     /// <summary>The Agave requirements of each public cluster: mainnet, testnet and devnet.</summary>
-    public IReadOnlyList<SolanaFloor> Solana { get; }
+    public IReadOnlyList<SolanaVersionRequirement> Solana { get; }
 
     public IReadOnlyList<KnownFailure> Failures { get; }
 
@@ -127,7 +127,7 @@ internal sealed class VersionTable
         }
     }
 
-    private static KnownLine ReadLine(Dictionary<string, string> row) =>
+    private static KnownMinorVersion ReadLine(Dictionary<string, string> row) =>
         new(ReleaseLine.Parse(row["line"]), row["source"])
         {
             Newest = row.TryGetValue("newest", out var newest) ? ReleaseVersion.Parse(newest) : null,
@@ -151,18 +151,18 @@ internal sealed class VersionTable
 
 /// <summary>The known minor versions of Talos, Kubernetes, Cilium or Agave.</summary>
 /// <param name="Lines">The minor versions, oldest first.</param>
-internal sealed record KnownProduct(string Name, IReadOnlyList<KnownLine> Lines)
+internal sealed record KnownProduct(string Name, IReadOnlyList<KnownMinorVersion> Lines)
 {
-    public KnownLine Last => Lines[^1];
+    public KnownMinorVersion Last => Lines[^1];
 
     /// <summary>The range of known minor versions, for messages.</summary>
     public string Range => $"{Lines[0].Line} to {Last.Line}";
 
     /// <summary>Returns the entry for a version's minor version; null if the table has none.</summary>
-    public KnownLine? Find(ReleaseVersion version) => Lines.FirstOrDefault(known => known.Line == ReleaseLine.ForVersion(version));
+    public KnownMinorVersion? Find(ReleaseVersion version) => Lines.FirstOrDefault(known => known.Line == ReleaseLine.ForVersion(version));
 
     /// <summary>Returns the entry for a version's minor version, or the closest known entry.</summary>
-    public KnownLine FindNearest(ReleaseVersion version) =>
+    public KnownMinorVersion FindNearest(ReleaseVersion version) =>
         Lines.LastOrDefault(known => known.Line <= ReleaseLine.ForVersion(version)) ?? Lines[0];
 
     public bool IsOlder(ReleaseVersion version) => ReleaseLine.ForVersion(version) < Lines[0].Line;
@@ -174,7 +174,7 @@ internal sealed record KnownProduct(string Name, IReadOnlyList<KnownLine> Lines)
 }
 
 /// <summary>One minor version of a product. A null property is unknown or does not apply to the product.</summary>
-internal sealed record KnownLine(ReleaseLine Line, string Source)
+internal sealed record KnownMinorVersion(ReleaseLine Line, string Source)
 {
     /// <summary>The newest release that was seen.</summary>
     public ReleaseVersion? Newest { get; init; }
@@ -196,7 +196,13 @@ internal sealed record KnownLine(ReleaseLine Line, string Source)
 /// <param name="Cluster">The cluster name, such as <c>mainnet</c>.</param>
 /// <param name="Oldest">The oldest release that can follow the cluster.</param>
 /// <param name="Reason">The reason, phrased to follow the cluster's name: <c>has run Alpenglow since 2026-10-21</c>.</param>
-internal sealed record SolanaFloor(string Cluster, ReleaseVersion Oldest, ReleaseLine Recommended, string Reason, string Source);
+internal sealed record SolanaVersionRequirement(
+    string Cluster,
+    ReleaseVersion Oldest,
+    ReleaseLine Recommended,
+    string Reason,
+    string Source
+);
 
 /// <summary>Versions that are reported to fail together.</summary>
 /// <param name="Versions">The affected version ranges. The first product is the one to change.</param>

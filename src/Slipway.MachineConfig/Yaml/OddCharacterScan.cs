@@ -11,7 +11,7 @@ namespace Slipway.MachineConfig.Yaml;
 internal static partial class OddCharacterScan
 {
     /// <param name="withTabs">True to report tabs in indentation too.</param>
-    public static IEnumerable<OddPlace> Find(string text, bool withTabs)
+    public static IEnumerable<OddCharacterLocation> Find(string text, bool withTabs)
     {
         if (Ascii.IsValid(text) && !(withTabs && text.Contains('\t', StringComparison.Ordinal)))
         {
@@ -31,7 +31,7 @@ internal static partial class OddCharacterScan
                 blockIndent = BlockHeader().Match(line) is { Success: true } header ? header.Groups["indent"].Length : int.MaxValue;
                 foreach (var (at, odd, word) in FindInLine(line, withTabs))
                 {
-                    yield return new OddPlace(start + at, number, at + 1, odd, word);
+                    yield return new OddCharacterLocation(start + at, number, at + 1, odd, word);
                 }
             }
 
@@ -149,4 +149,4 @@ internal static partial class OddCharacterScan
 
 /// <param name="Index">The offset in the whole text.</param>
 /// <param name="Word">The word of the line that has the character.</param>
-internal readonly record struct OddPlace(int Index, int Line, int Column, OddCharacter Odd, Match Word);
+internal readonly record struct OddCharacterLocation(int Index, int Line, int Column, OddCharacter Odd, Match Word);

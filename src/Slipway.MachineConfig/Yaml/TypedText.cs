@@ -66,9 +66,10 @@ public static class TypedText
             .ExceptBy(after.Select(finding => (finding.Line, finding.Message)), error => (error.Line, error.Message))
             .Any();
 
-    private static IEnumerable<OddPlace> FirstOfWords(IEnumerable<OddPlace> places) => places.DistinctBy(place => place.Word).Take(Max);
+    private static IEnumerable<OddCharacterLocation> FirstOfWords(IEnumerable<OddCharacterLocation> places) =>
+        places.DistinctBy(place => place.Word).Take(Max);
 
-    private static string Mend(string text, IEnumerable<OddPlace> places)
+    private static string Mend(string text, IEnumerable<OddCharacterLocation> places)
     {
         var mended = new StringBuilder(text.Length);
         var from = 0;
@@ -81,7 +82,7 @@ public static class TypedText
         return mended.Append(text, from, text.Length - from).ToString();
     }
 
-    private static Diagnostic Describe(string file, OddPlace place, Severity severity) =>
+    private static Diagnostic Describe(string file, OddCharacterLocation place, Severity severity) =>
         Diagnostic.AtLine(file, place.Line, place.Column, $"found {place.Odd.Description}", hint: place.Odd.Hint) with
         {
             Severity = severity,
@@ -91,7 +92,12 @@ public static class TypedText
     /// Reports an odd character as an error. The word may be a secret, so it is shown only if the parser's error shows it, and its
     /// correction only if that is valid.
     /// </summary>
-    private static Diagnostic Blame(string file, OddPlace place, IReadOnlyList<Diagnostic> before, IReadOnlyList<Diagnostic> after)
+    private static Diagnostic Blame(
+        string file,
+        OddCharacterLocation place,
+        IReadOnlyList<Diagnostic> before,
+        IReadOnlyList<Diagnostic> after
+    )
     {
         var finding = Describe(file, place, Severity.Error);
         var word = place.Word.Value.TrimEnd(':');

@@ -64,7 +64,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         etcd.Members.Add(EtcdMembership.Create(node, content is null ? "etcd-cluster" : ""));
         etcd.Running.Add(node);
         // Waiting nodes join the first cluster, unless no powered-on machine still has its data.
-        if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not ApiPresence.Away }))
+        if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not NodeApiMode.Away }))
         {
             Serve(etcd, content);
         }

@@ -78,16 +78,16 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 var written = (own.Read ?? SpecReader.Read(own.File, own.Text)).Spec!;
                 PrivateFiles.Write(
                     specPath,
-                    new PlacedSpecText(own, folder).Write(WithChart(SpecPlacement.Place(written, host, folder), chart))
+                    new RehearsalSpecWriter(own, folder).Write(WithChart(SpecPlacement.Place(written, host, folder), chart))
                 );
             }
 
             cluster.Factory?.Dispose();
             cluster = cluster with
             {
-                Fleet = BusyPort.Create(cluster.Fleet, time),
-                Clusters = BusyPort.Create(cluster.Clusters, time),
-                Helm = BusyPort.Create(cluster.Helm, time),
+                Fleet = ClockPausingProxy.Create(cluster.Fleet, time),
+                Clusters = ClockPausingProxy.Create(cluster.Clusters, time),
+                Helm = ClockPausingProxy.Create(cluster.Helm, time),
                 // Rehearsed machines have their own image factory.
                 Factory = null,
                 Installers = new StubInstallerBuilder(),

@@ -145,7 +145,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         return await RehearsalSession.StartAsync(
             Shaped(options, spec.Spec!) with
             {
-                Manifests = context.Get(_options.Verify) ? [.. RehearsedProof.CreateSources(spec.Spec!)] : [],
+                Manifests = context.Get(_options.Verify) ? [.. RehearsalVerification.CreateSources(spec.Spec!)] : [],
             },
             folder,
             own with
@@ -210,7 +210,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             : await RunInTemporaryDirectoryAsync(context, operations, cancellationToken);
         var again = await GatherStatusAsync(session, cancellationToken);
         var proof = context.Get(_options.Verify)
-            ? await RehearsedProof.GatherAsync(session.Cluster.ReadOnlyContext(), cancellationToken)
+            ? await RehearsalVerification.GatherAsync(session.Cluster.ReadOnlyContext(), cancellationToken)
             : null;
         var result = new Rehearsed(report, again.Converged, again.Pending.Actions.Count, context.Environment.Time.GetElapsedTime(wall))
         {

@@ -62,7 +62,7 @@ public sealed record RehearsedKubelet
     /// <summary>Reads the ID of the machine's current boot; null for a kubelet without a simulated machine.</summary>
     internal Func<string>? BootId { get; init; }
 
-    internal NetworkTraces Traces { get; init; } = new();
+    internal NetworkLeftovers Traces { get; init; } = new();
 
     /// <summary>True from Talos 1.14 on, where /etc/cni is a tmpfs (runtime/v1alpha2/etc_overlay.go).</summary>
     internal Func<bool> LosesCniConfigAtBoot { get; init; } = () => false;

@@ -4,7 +4,7 @@ namespace Slipway.Rehearsal.Nodes;
 internal sealed class KernelLogState(VirtualClock clock)
 {
     private readonly List<string> _past = [];
-    private readonly Audience<string> _audience = new(clock);
+    private readonly ListenerSet<string> _audience = new(clock);
 
     public IReadOnlyList<string> Past => _past;
 

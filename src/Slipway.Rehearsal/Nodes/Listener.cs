@@ -53,7 +53,7 @@ internal sealed class Listener<T>(VirtualClock clock) : IDisposable
 }
 
 /// <summary>The listeners of one event source. Guarded by the simulation lock; a listener can unsubscribe without that lock.</summary>
-internal sealed class Audience<T>(VirtualClock clock)
+internal sealed class ListenerSet<T>(VirtualClock clock)
 {
     private readonly List<Listener<T>> _listeners = [];
 

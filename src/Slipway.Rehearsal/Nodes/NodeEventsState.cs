@@ -11,7 +11,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
     private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(10);
 
     private readonly Queue<NodeEvent> _past = [];
-    private readonly Audience<NodeEvent> _audience = new(clock);
+    private readonly ListenerSet<NodeEvent> _audience = new(clock);
     private long _count;
     private IDisposable? _hold;
 

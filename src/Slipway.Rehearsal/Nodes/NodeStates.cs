@@ -17,7 +17,7 @@ internal enum MachineStage
 }
 
 /// <summary>The server that listens on port 50000.</summary>
-internal enum ApiPresence
+internal enum NodeApiMode
 {
     /// <summary>No server is listening.</summary>
     Away,

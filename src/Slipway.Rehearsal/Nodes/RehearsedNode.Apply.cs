@@ -39,7 +39,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            if (Api == ApiPresence.Maintenance)
+            if (Api == NodeApiMode.Maintenance)
             {
                 return ApplyInMaintenance(text, mode, dryRun);
             }
@@ -116,7 +116,7 @@ internal sealed partial class RehearsedNode
         }
 
         Persistent = trial ? null : config;
-        SetApi(ApiPresence.Away);
+        SetApi(NodeApiMode.Away);
         if (!Traits.AppliesWithoutReboot && !_disk.IsInstalled)
         {
             InstallThenReboot(config);
@@ -228,7 +228,7 @@ internal sealed partial class RehearsedNode
             if (_cutOff)
             {
                 _cutOff = false;
-                SetApi(ApiPresence.Cluster);
+                SetApi(NodeApiMode.Cluster);
             }
         }
     }
@@ -244,7 +244,7 @@ internal sealed partial class RehearsedNode
         {
             Write(LedgerKind.Fault, "the new network cuts the node off");
             _cutOff = true;
-            After(TimeSpan.FromSeconds(1), () => SetApi(_cutOff ? ApiPresence.Away : Api));
+            After(TimeSpan.FromSeconds(1), () => SetApi(_cutOff ? NodeApiMode.Away : Api));
         }
     }
 

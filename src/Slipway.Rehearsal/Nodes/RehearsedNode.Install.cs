@@ -47,12 +47,12 @@ internal sealed partial class RehearsedNode
         SetStage(MachineStage.Installing);
         // Talos 1.13 serves its API during the install, with the cluster's certificates. Older versions are unreachable until the next
         // boot.
-        SetApi(Traits.MaintenanceIsReader && config.IsControlPlane ? ApiPresence.Cluster : ApiPresence.Away);
+        SetApi(Traits.MaintenanceIsReader && config.IsControlPlane ? NodeApiMode.Cluster : NodeApiMode.Away);
         if (Traits.MaintenanceIsReader && !config.IsControlPlane)
         {
             // A worker gets its certificate from a control plane's trustd (controllers/secrets/api.go).
             var boot = _boots;
-            _simulation.ClusterOf(config.ClusterKey).Trustd.RequestCertificate(() => RunIf(boot, () => SetApi(ApiPresence.Cluster)));
+            _simulation.ClusterOf(config.ClusterKey).Trustd.RequestCertificate(() => RunIf(boot, () => SetApi(NodeApiMode.Cluster)));
         }
 
         PublishSequence("install", SequenceEvent.Types.Action.Start);

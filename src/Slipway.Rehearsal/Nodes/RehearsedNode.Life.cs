@@ -119,7 +119,7 @@ internal sealed partial class RehearsedNode
         Write(LedgerKind.Rebooted, reason);
         Cluster?.Down(this);
         Stage = MachineStage.Unknown;
-        SetApi(ApiPresence.Away);
+        SetApi(NodeApiMode.Away);
         _events.Clear();
         KernelLog.Clear();
         CloseWatches();
@@ -210,7 +210,7 @@ internal sealed partial class RehearsedNode
             return;
         }
 
-        SetApi(ApiPresence.Maintenance);
+        SetApi(NodeApiMode.Maintenance);
     }
 
     /// <summary>The boot sequence of a configured node, from the moment that it has its config.</summary>
@@ -256,7 +256,7 @@ internal sealed partial class RehearsedNode
     private void AnswerForCluster()
     {
         Up("apid");
-        SetApi(ApiPresence.Cluster);
+        SetApi(NodeApiMode.Cluster);
         CheckBootDone();
     }
 

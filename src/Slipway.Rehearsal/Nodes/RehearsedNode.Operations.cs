@@ -13,7 +13,7 @@ internal sealed partial class RehearsedNode
     private readonly HashSet<string> _podImages = [];
     private readonly Dictionary<string, string> _imported = [];
     private bool _lifecycleBusy;
-    private WayIn? _wayIn;
+    private RequiredNetwork? _wayIn;
 
     /// <summary>Images of Talos' own containers, or those of pods.</summary>
     public IReadOnlyList<string> ImageNames(bool isForPods = false)
@@ -197,7 +197,7 @@ internal sealed partial class RehearsedNode
             }
 
             _lifecycleBusy = true;
-            return new LifecycleTurn(this);
+            return new LifecycleLock(this);
         }
     }
 
@@ -356,7 +356,7 @@ internal sealed partial class RehearsedNode
     private void Wipe(IReadOnlyList<string> labels)
     {
         // If the machine has moved from its DHCP lease to a static address, DHCP is known to work and needs no check.
-        _wayIn = Info.Address.Equals(Info.Lease) ? WayIn.FindNeeded(this) : null;
+        _wayIn = Info.Address.Equals(Info.Lease) ? RequiredNetwork.FindNeeded(this) : null;
         Volumes.Wipe(partition => labels.Count == 0 ? partition.Device == _disk.System?.Device : labels.Contains(partition.Label));
         if (labels.Count == 0)
         {
@@ -374,7 +374,7 @@ internal sealed partial class RehearsedNode
         };
     }
 
-    private sealed class LifecycleTurn(RehearsedNode node) : IDisposable
+    private sealed class LifecycleLock(RehearsedNode node) : IDisposable
     {
         public void Dispose()
         {

@@ -24,7 +24,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Whether the Kubernetes Node is Ready, which requires a CNI.</summary>
     public bool KubernetesReady { get; private set; }
 
-    public NetworkTraces NetworkTraces { get; } = new();
+    public NetworkLeftovers NetworkTraces { get; } = new();
 
     /// <summary>A CNI's config file stays until the next boot, even if the Node is deleted.</summary>
     public bool HasCniConfig { get; private set; }
@@ -87,7 +87,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Called by the cluster under the simulation lock.</summary>
     public void SetKubernetesReady(bool ready)
     {
-        if (KubernetesReady != ready && Api == ApiPresence.Cluster)
+        if (KubernetesReady != ready && Api == NodeApiMode.Cluster)
         {
             KubernetesReady = ready;
             HasCniConfig |= ready;

@@ -51,7 +51,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Traits of the Talos that runs now, which an upgrade changes.</summary>
     public TalosTraits Traits { get; private set; }
 
-    public ApiPresence Api { get; private set; } = ApiPresence.Away;
+    public NodeApiMode Api { get; private set; } = NodeApiMode.Away;
 
     /// <summary>Incremented whenever the API server starts or stops. A connection is closed when its generation ends.</summary>
     public int ApiGeneration { get; private set; }
@@ -152,12 +152,12 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    private void SetApi(ApiPresence api)
+    private void SetApi(NodeApiMode api)
     {
-        if (api == ApiPresence.Cluster && _active is { } config && NetworkReach.IsCutOff(config, Traits.Version, Info.Hardware))
+        if (api == NodeApiMode.Cluster && _active is { } config && NetworkReach.IsCutOff(config, Traits.Version, Info.Hardware))
         {
             Write(LedgerKind.Fault, "no link with a cable has an address: the config ended DHCP on it");
-            api = ApiPresence.Away;
+            api = NodeApiMode.Away;
         }
 
         if (Api == api)
@@ -177,7 +177,7 @@ internal sealed partial class RehearsedNode
         if (_simulation.FaultOn(FaultKind.PoliciesCutOff, Info.Name) is not null)
         {
             Write(LedgerKind.Fault, enforced ? "policies drop packets to the Talos API" : "policies are in audit mode again");
-            SetApi(enforced ? ApiPresence.Away : ApiPresence.Cluster);
+            SetApi(enforced ? NodeApiMode.Away : NodeApiMode.Cluster);
         }
     }
 

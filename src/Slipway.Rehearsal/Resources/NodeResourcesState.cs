@@ -9,7 +9,7 @@ namespace Slipway.Rehearsal.Resources;
 internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, IEnumerable<ResourceBody>> render)
 {
     private readonly Dictionary<ResourceType, SortedDictionary<string, ResourceInstance>> _known = [];
-    private readonly Dictionary<ResourceType, Audience<ResourceChange>> _watches = [];
+    private readonly Dictionary<ResourceType, ListenerSet<ResourceChange>> _watches = [];
 
     public IReadOnlyCollection<ResourceInstance> Now(ResourceType type)
     {
@@ -36,7 +36,7 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
     public Listener<ResourceChange> Watch(ResourceType type, out IReadOnlyList<ResourceInstance> now)
     {
         now = [.. Now(type)];
-        _watches.TryAdd(type, new Audience<ResourceChange>(clock));
+        _watches.TryAdd(type, new ListenerSet<ResourceChange>(clock));
         return _watches[type].Listen();
     }
 

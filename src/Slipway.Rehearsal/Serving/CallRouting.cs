@@ -28,7 +28,7 @@ internal static class CallRouting
     {
         var self = connection.Node;
         var many = Values(headers, "nodes");
-        if (connection.Api == ApiPresence.Maintenance)
+        if (connection.Api == NodeApiMode.Maintenance)
         {
             return null;
         }
@@ -54,7 +54,7 @@ internal static class CallRouting
     /// </param>
     /// <exception cref="Refusal">The target node is unreachable, or the connection's node does not forward.</exception>
     public static RehearsedNode Target(NodeConnection connection, string? name, Metadata headers) =>
-        connection.Api != ApiPresence.Maintenance
+        connection.Api != NodeApiMode.Maintenance
         && (name ?? Values(headers, "node").FirstOrDefault()) is { } wanted
         && !Is(connection.Node, wanted)
             ? Forward(connection.Node, wanted)
@@ -78,12 +78,12 @@ internal static class CallRouting
 
             // apid dials the address, and accepts only a certificate of its own cluster.
             var isStranger = self.Simulation.Machines.Any(other =>
-                name == other.Info.Address.ToString() && other.Api is ApiPresence.Maintenance or ApiPresence.Cluster
+                name == other.Info.Address.ToString() && other.Api is NodeApiMode.Maintenance or NodeApiMode.Cluster
             );
             var failure = isStranger
                 ? "authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority"
                 : $"Error while dialing: dial tcp {name}:50000: connect: no route to host";
-            return self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == ApiPresence.Cluster)
+            return self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == NodeApiMode.Cluster)
                 ?? throw new Refusal(RefusalCode.Unavailable, $"connection error: desc = \"transport: {failure}\"");
         }
     }

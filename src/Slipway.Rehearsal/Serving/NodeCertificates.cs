@@ -26,10 +26,10 @@ internal sealed class NodeCertificates(RehearsedNode node)
     /// <summary>
     /// Returns the current TLS settings. Returns null if the API is down, or if no control plane has the key of a worker's CA.
     /// </summary>
-    public (BcTlsServerOptions Options, int Generation, ApiPresence Api)? Now()
+    public (BcTlsServerOptions Options, int Generation, NodeApiMode Api)? Now()
     {
         int generation;
-        ApiPresence api;
+        NodeApiMode api;
         PemPair? ca;
         lock (node.Simulation.Gate)
         {
@@ -40,7 +40,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
             _issuer = (ca, node.ApiGeneration);
         }
 
-        if (api == ApiPresence.Away || (api == ApiPresence.Cluster && ca?.Key is null))
+        if (api == NodeApiMode.Away || (api == NodeApiMode.Cluster && ca?.Key is null))
         {
             return null;
         }
@@ -50,10 +50,10 @@ internal sealed class NodeCertificates(RehearsedNode node)
             var now = node.Simulation.Clock.GetUtcNow();
             // Measure a maintenance certificate's age by the clients' clock, so that a fingerprint stays valid for twelve hours of the
             // operator's time.
-            var ageTime = api == ApiPresence.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
+            var ageTime = api == NodeApiMode.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
             var faultRenewsKey =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
-            var cas = api == ApiPresence.Cluster ? (ca?.Certificate, node.Active?.AcceptedCas) : default;
+            var cas = api == NodeApiMode.Cluster ? (ca?.Certificate, node.Active?.AcceptedCas) : default;
             var isOutdated = _generation != generation || _cas != cas || ageTime - _made > s_renewAfter;
             if (_current is null || isOutdated || faultRenewsKey)
             {
@@ -70,7 +70,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
 
     /// <summary>The current certificate's fingerprint, as on the console. Null outside maintenance.</summary>
     public string? MaintenanceFingerprint() =>
-        Now() is { Api: ApiPresence.Maintenance } current ? SpkiFingerprint.Compute(current.Options.Identity.Chain[0]) : null;
+        Now() is { Api: NodeApiMode.Maintenance } current ? SpkiFingerprint.Compute(current.Options.Identity.Chain[0]) : null;
 
     /// <summary>
     /// Returns the CA with its key. A worker's config lacks the key, so a control plane's trustd signs the worker's certificate.
@@ -80,14 +80,14 @@ internal sealed class NodeCertificates(RehearsedNode node)
             ? own
             : node.Cluster?.Discovered.Values.Select(other => other.Active?.MachineCa).FirstOrDefault(ca => ca?.Key is not null);
 
-    private BcTlsServerOptions Make(ApiPresence api, PemPair? ca, DateTimeOffset now)
+    private BcTlsServerOptions Make(NodeApiMode api, PemPair? ca, DateTimeOffset now)
     {
         // Backdate the certificate to before the rehearsal. Virtual time runs ahead, and a client on the real clock would reject it as not
         // yet valid.
         var from = node.Simulation.Clock.Start - TimeSpan.FromHours(1);
         var life = now - from + ServerCertificates.DefaultLifetime;
         var what = $"rehearsed node {node.Info.Name}";
-        if (api == ApiPresence.Maintenance)
+        if (api == NodeApiMode.Maintenance)
         {
             return new() { Identity = TlsIdentity.FromPem(ServerCertificates.IssueForMaintenance(node.Info.Address, from, life), what) };
         }

@@ -9,11 +9,11 @@ namespace Slipway.Rehearsal.Serving;
 internal sealed class NodeConnection(
     RehearsedNode node,
     int generation,
-    ApiPresence api,
+    NodeApiMode api,
     IReadOnlyList<string> roles,
     ConnectionContext context,
     SocketStream socket,
-    AnswerWatch answers
+    ResponseTrackingStream answers
 )
 {
     public RehearsedNode Node => node;
@@ -22,14 +22,14 @@ internal sealed class NodeConnection(
     public bool IsStale => node.ApiGeneration != generation;
 
     /// <summary>The API that was active when the connection was made; a connection serves no other.</summary>
-    public ApiPresence Api => api;
+    public NodeApiMode Api => api;
 
     /// <summary>The roles in the client certificate; empty if no certificate was required.</summary>
     public IReadOnlyList<string> Roles => roles;
 
     public CancellationToken Closed => context.ConnectionClosed;
 
-    public AnswerWatch Answers => answers;
+    public ResponseTrackingStream Answers => answers;
 
     /// <inheritdoc cref="SocketStream.End"/>
     public void End() => socket.End();

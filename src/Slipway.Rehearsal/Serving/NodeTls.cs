@@ -58,7 +58,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
                     return;
                 }
 
-                var answers = new AnswerWatch(stream);
+                var answers = new ResponseTrackingStream(stream);
                 connection.Features.Set(new NodeConnection(node, generation, api, stream.PeerRoles, connection, socket, answers));
                 connection.Transport = new TlsPipe(answers);
                 await next(connection);

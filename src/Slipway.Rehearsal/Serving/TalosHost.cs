@@ -88,7 +88,7 @@ internal sealed class TalosHost : IAsyncDisposable
     /// <summary>Hands a connection to the machine that has the address now.</summary>
     private Task HandleAsync(IPAddress address, ConnectionContext connection, ConnectionDelegate next)
     {
-        if (_machines.Find(pair => pair.Node.Api != ApiPresence.Away && pair.Node.Info.Address.Equals(address)).Tls is { } tls)
+        if (_machines.Find(pair => pair.Node.Api != NodeApiMode.Away && pair.Node.Info.Address.Equals(address)).Tls is { } tls)
         {
             return tls.HandleAsync(connection, next);
         }
@@ -127,13 +127,13 @@ internal sealed class TalosHost : IAsyncDisposable
 
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(_faults);
-        builder.Services.AddSingleton<CallGate>();
+        builder.Services.AddSingleton<CallInterceptor>();
         builder.Services.AddGrpc(grpc =>
         {
             grpc.MaxReceiveMessageSize = MaxMessage;
             grpc.MaxSendMessageSize = MaxMessage;
-            grpc.Interceptors.Add<CallGate>();
-            grpc.Interceptors.Add<LyingAnswers>();
+            grpc.Interceptors.Add<CallInterceptor>();
+            grpc.Interceptors.Add<ResponseCorruptor>();
         });
         // Do not wait for open streams at shutdown, because they may never end.
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(100));

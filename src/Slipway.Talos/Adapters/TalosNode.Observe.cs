@@ -52,7 +52,7 @@ internal sealed partial class TalosNode
         using var anybody = connections.ToBlank(lease, fingerprint: null);
         try
         {
-            return LeasedMachine.Judge(Spec, await ObserveAsync(anybody, ObservationDepth.Full, cancellationToken));
+            return MaintenanceAddressCheck.Judge(Spec, await ObserveAsync(anybody, ObservationDepth.Full, cancellationToken));
         }
         catch (SlipwayException error)
         {
@@ -303,7 +303,7 @@ internal sealed partial class TalosNode
         CancellationToken cancellationToken
     )
     {
-        var status = await TimedStatus.ReadAsync(
+        var status = await FilterStatusReading.ReadAsync(
             () => OrNull(() => ReadClockAsync(connection, cancellationToken)),
             () => ReadAsync(new FilesApi(connection), FilterExtension.StatusFile, cancellationToken),
             known: null

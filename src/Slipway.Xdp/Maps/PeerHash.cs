@@ -55,13 +55,13 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
     /// </summary>
     private int CountCollisions()
     {
-        Span<bool> ways = stackalloc bool[(int)Sets * PeerImage.Ways];
+        Span<bool> ways = stackalloc bool[(int)Sets * PeerTableImage.Ways];
         Span<bool> places = stackalloc bool[(int)Buckets.Credits];
         var collisions = 0;
         for (var address = 0u; address < Neighbours; address++)
         {
             var hash = Fold(BinaryPrimitives.ReverseEndianness(address) ^ Salt);
-            collisions += CountCollision(ref ways[(int)(hash % Sets * PeerImage.Ways + (hash >> PeerImage.WayShift))]);
+            collisions += CountCollision(ref ways[(int)(hash % Sets * PeerTableImage.Ways + (hash >> PeerTableImage.WayShift))]);
             collisions += CountCollision(ref places[(int)((hash >> 16) % Buckets.Credits)]);
         }
 
@@ -83,7 +83,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
         for (var address = 0u; address < LargeBlock; address++)
         {
             var set = (int)(Fold(BinaryPrimitives.ReverseEndianness(address) ^ Salt) % LargeSets);
-            if (filled[set] < PeerImage.Ways)
+            if (filled[set] < PeerTableImage.Ways)
             {
                 filled[set]++;
             }

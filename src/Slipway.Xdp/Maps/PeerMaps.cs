@@ -16,7 +16,7 @@ internal sealed unsafe class PeerMaps : IDisposable
     private const int OverflowKeyBytes = 4 + AddressBytes;
     private const int CidrKeyBytes = 8 + AddressBytes;
     private const int BankBits = 32;
-    private const int SetBytes = PeerImage.Ways * sizeof(ulong);
+    private const int SetBytes = PeerTableImage.Ways * sizeof(ulong);
 
     private readonly ConfigMap _config;
     private readonly FileDescriptor _overflow;
@@ -36,7 +36,7 @@ internal sealed unsafe class PeerMaps : IDisposable
         _mostSets = (int)Bpf.MapFactsOf(_sets).MaxEntries / 2;
         _mostOverflow = (int)Bpf.MapFactsOf(_overflow).MaxEntries / 2;
         _mostPrefixes = (int)Bpf.MapFactsOf(_cidrs).MaxEntries / 2;
-        _hints = MappedMemory.Map(maps[MapNames.CidrHint], 4L * PeerImage.HintWords * sizeof(ulong));
+        _hints = MappedMemory.Map(maps[MapNames.CidrHint], 4L * PeerTableImage.HintWords * sizeof(ulong));
     }
 
     /// <summary>Replaces all peers at once.</summary>
@@ -45,7 +45,7 @@ internal sealed unsafe class PeerMaps : IDisposable
     public PeerTableFill Replace(IEnumerable<Peer> peers, bool wait)
     {
         var plan = PeerPlan.Create(peers);
-        var image = PeerImage.Build(plan, _config.Hash, _mostSets, _mostOverflow, _mostPrefixes);
+        var image = PeerTableImage.Build(plan, _config.Hash, _mostSets, _mostOverflow, _mostPrefixes);
         var bank = _config.Peers.Bank ^ 1;
         // Clear leftovers of an interrupted or completed replacement from this bank.
         Clear(bank);
@@ -61,14 +61,14 @@ internal sealed unsafe class PeerMaps : IDisposable
             plan.Singles.Count,
             image.Overflow.Count,
             plan.Prefixes.Count,
-            _mostSets * PeerImage.Ways,
+            _mostSets * PeerTableImage.Ways,
             ++_config.PeersGeneration
         );
     }
 
     public void Dispose() => _hints.Dispose();
 
-    private void Fill(int bank, PeerImage image)
+    private void Fill(int bank, PeerTableImage image)
     {
         FillSets(bank, image);
         image.Hints.CopyTo(HintsOf(bank));
@@ -93,14 +93,15 @@ internal sealed unsafe class PeerMaps : IDisposable
     /// <summary>
     /// Copies the sets into a bank. The 4 MB table is mapped only for the copy, because mapped pages count toward the process's memory.
     /// </summary>
-    private void FillSets(int bank, PeerImage image)
+    private void FillSets(int bank, PeerTableImage image)
     {
         var (page, within) = Math.DivRem((long)bank * _mostSets * SetBytes, Environment.SystemPageSize);
         using var memory = MappedMemory.Map(_sets, within + image.Slots.Length * sizeof(ulong), offset: page * Environment.SystemPageSize);
         image.Slots.CopyTo(new Span<ulong>(memory.Pointer + within, image.Slots.Length));
     }
 
-    private Span<ulong> HintsOf(int bank) => new((ulong*)_hints.Pointer + bank * 2 * PeerImage.HintWords, 2 * PeerImage.HintWords);
+    private Span<ulong> HintsOf(int bank) =>
+        new((ulong*)_hints.Pointer + bank * 2 * PeerTableImage.HintWords, 2 * PeerTableImage.HintWords);
 
     private void Clear(int bank)
     {

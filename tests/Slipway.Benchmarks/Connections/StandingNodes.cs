@@ -43,7 +43,7 @@ internal static class StandingNodes
         // In virtual time: install and first boot are minutes.
         while (
             session.Host.Machines.Any(machine =>
-                machine.Api != ApiPresence.Cluster || machine.Stage is not (MachineStage.Booting or MachineStage.Running)
+                machine.Api != NodeApiMode.Cluster || machine.Stage is not (MachineStage.Booting or MachineStage.Running)
             )
         )
         {

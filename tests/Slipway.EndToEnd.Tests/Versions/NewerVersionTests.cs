@@ -12,7 +12,7 @@ namespace Slipway.EndToEnd.Tests.Versions;
 /// <summary>The Talos minor that comes after the table's last.</summary>
 public sealed class NewerVersionTests
 {
-    private static readonly KnownLine s_last = VersionTable.Known.Talos.Last;
+    private static readonly KnownMinorVersion s_last = VersionTable.Known.Talos.Last;
     private static readonly ReleaseVersion s_next = new(s_last.Line.Major, s_last.Line.Minor + 1, 0);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -60,7 +60,7 @@ public sealed class PrintedTextTests
     [Fact]
     public void A_machines_text_stays_inside_a_comment_of_a_draft()
     {
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         lines.Comment(0, "model\nwipe: true\u001b");
 
         Assert.Equal("# model wipe: true\\u001B\n", lines.ToString());

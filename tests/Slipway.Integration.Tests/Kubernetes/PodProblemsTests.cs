@@ -53,7 +53,7 @@ public sealed class PodProblemsTests
     [InlineData("thread 'a' panicked at b.rs:1:2:\nnot the leader\ndatapoint: panic", "panicked at b.rs:1:2: not the leader")]
     [InlineData("starting\nError: no route", "Error: no route")]
     public void The_cause_of_an_exit_is_found_above_a_backtrace(string log, string cause) =>
-        Assert.Equal(cause, LastWords.FindCause($"{log}\n\nStack backtrace:\n   9: main\n      at ./main.rs:1\n  10: <unknown>\n"));
+        Assert.Equal(cause, ExitCauseParser.FindCause($"{log}\n\nStack backtrace:\n   9: main\n      at ./main.rs:1\n  10: <unknown>\n"));
 
     /// <summary>The kubelet quotes a hook's whole script before it says why the hook failed.</summary>
     [Fact]

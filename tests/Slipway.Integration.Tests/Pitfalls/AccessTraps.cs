@@ -22,7 +22,7 @@ public sealed class AccessTraps(SharedControlPlanes planes)
     [Fact, Trap(1)]
     public async Task Trap_1_a_foreign_talosconfigs_Ed25519_key_is_used_and_our_own_is_one_that_dotnet_can_use()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         var foreign = TestPki.Cluster.Ed25519Client("os:admin");
         Assert.StartsWith("-----BEGIN ED25519 PRIVATE KEY-----", foreign.Key!.Reveal(), StringComparison.Ordinal);
         await using var fleet = new FleetOf(server.Port, foreign);
@@ -39,12 +39,12 @@ public sealed class AccessTraps(SharedControlPlanes planes)
     public async Task Trap_19_a_pinned_fingerprint_counts_in_maintenance_mode_only_and_the_clusters_CA_after_it()
     {
         const string pinned = "DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=";
-        var node = FakeNode.InMaintenance();
+        var node = ScriptedNode.InMaintenance();
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port, fingerprint: pinned);
 
         var before = await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel);
-        node.Tls = FakeNode.Configured().Tls;
+        node.Tls = ScriptedNode.Configured().Tls;
         var after = await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel);
 
         Assert.Equal((NodeMode.Unreachable, FailureReason.UntrustedPeer), (before.Mode, before.Failure?.Reason));
@@ -54,7 +54,7 @@ public sealed class AccessTraps(SharedControlPlanes planes)
     [Fact, Trap(20)]
     public async Task Trap_20_a_node_from_the_future_is_told_by_its_clock_and_our_own_certificates_have_slack()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Tls = node.Tls with { Identity = TestPki.Cluster.Server(TestPki.Now.AddHours(3)) };
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);

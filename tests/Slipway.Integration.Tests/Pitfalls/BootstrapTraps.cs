@@ -20,7 +20,7 @@ public sealed class BootstrapTraps : IDisposable
     [Fact, Trap(6)]
     public async Task Trap_6_nothing_waits_for_ready_nodes_before_there_is_a_CNI()
     {
-        var ids = DayZero.Phases.Select(phase => phase.Id).ToList();
+        var ids = UpPhases.Phases.Select(phase => phase.Id).ToList();
         Assert.True(ids.IndexOf(PhaseIds.Cilium) < ids.IndexOf(PhaseIds.Nodes));
 
         // These nodes are ready once the release is deployed and never before: a run that waited for them would time out.

@@ -34,7 +34,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     [InlineData(false)]
     public async Task Trap_2_no_config_goes_out_with_the_mode_left_at_its_default(bool maintenance)
     {
-        await using var server = await FakeTalosServer.StartAsync(maintenance ? FakeNode.InMaintenance() : FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(maintenance ? ScriptedNode.InMaintenance() : ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
         foreach (var mode in System.Enum.GetValues<ApplyMode>())
         {
@@ -59,7 +59,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     [Fact, Trap(3)]
     public async Task Trap_3_a_node_is_asked_itself_or_named_once_and_never_in_the_plural_or_with_a_port()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
         await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
         Assert.NotEmpty(server.Node.Calls);
@@ -87,7 +87,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     [Fact, Trap(5)]
     public async Task Trap_5_an_upgrade_is_judged_by_its_exit_code()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         await using var server = await FakeTalosServer.StartAsync(node);
         using var connection = Connect(server);
         await new LifecycleApi(connection).UpgradeAsync("example.org/installer:v1", _ => { }, Cancel);
@@ -103,7 +103,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     [Fact, Trap(9)]
     public async Task Trap_9_a_whole_log_is_asked_for_by_minus_one()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
         await foreach (var piece in new ServicesApi(connection).LogsAsync("etcd", null, follow: false, Cancel))
         {
@@ -116,7 +116,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     [Fact, Trap(10)]
     public async Task Trap_10_events_are_known_behind_the_slash_and_the_empty_greeting_is_none()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Events =
         [
             new Event(),
@@ -157,7 +157,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     public async Task Trap_24_whoever_resets_a_node_has_to_say_whether_gracefully()
     {
         Assert.NotNull(typeof(ResetOptions).GetProperty(nameof(ResetOptions.Graceful))!.GetCustomAttribute<RequiredMemberAttribute>());
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
 
         await new LifecycleApi(connection).ResetAsync(

@@ -110,7 +110,7 @@ public sealed class ConfigTraps
     [InlineData("\"machine:\\n    type: worker\\n# mine\\n\"")]
     public async Task Trap_21_a_config_is_taken_out_of_its_text_and_the_saved_one_is_compared(string inside)
     {
-        var node = FakeNode
+        var node = ScriptedNode
             .Configured()
             .With(CosiKinds.MachineConfig, "v1alpha1", "|\n    machine:\n        type: controlplane\n")
             .With(CosiKinds.MachineConfig, "persistent", inside);

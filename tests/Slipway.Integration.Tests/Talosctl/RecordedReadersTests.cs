@@ -17,7 +17,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task A_blank_machine_is_read_with_its_identity_link_and_empty_disks()
     {
-        var node = WithRecordings(FakeNode.InMaintenance(), "maintenance");
+        var node = WithRecordings(ScriptedNode.InMaintenance(), "maintenance");
         node.Disks =
         [
             new()
@@ -45,7 +45,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task A_worker_is_read_with_its_boot_entry_extension_and_unmet_condition()
     {
-        var node = WithRecordings(FakeNode.Configured(), "worker");
+        var node = WithRecordings(ScriptedNode.Configured(), "worker");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
 
@@ -62,7 +62,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task The_offloads_of_a_NIC_are_read_and_the_spec_knows_each_of_their_names()
     {
-        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.Configured(), "worker"));
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(ScriptedNode.Configured(), "worker"));
         await using var fleet = new FleetOf(server.Port);
 
         var detail = await fleet.Node.DetailAsync(Cancel);
@@ -90,7 +90,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task A_control_plane_is_read_with_its_member_labels_and_discovered_peers()
     {
-        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.Configured(), "controlplane"));
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(ScriptedNode.Configured(), "controlplane"));
         await using var fleet = new FleetOf(server.Port);
 
         var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
@@ -104,7 +104,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task The_holder_of_a_virtual_IP_has_it_before_its_own_address_on_its_link_and_in_discovery()
     {
-        var node = WithRecordings(FakeNode.Configured(), "controlplane");
+        var node = WithRecordings(ScriptedNode.Configured(), "controlplane");
         node.With(CosiKinds.LinkStatus, "eth0", "index: 2\ntype: ether\nkind: veth\nmtu: 1500");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -120,7 +120,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task A_static_pod_that_runs_after_an_earlier_exit_is_ready_and_has_no_problem()
     {
-        var node = WithRecordings(FakeNode.Configured(), "controlplane");
+        var node = WithRecordings(ScriptedNode.Configured(), "controlplane");
         node.With(CosiKinds.StaticPod, "kube-controller-manager", "kind: Pod");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -133,7 +133,7 @@ public sealed class RecordedReadersTests
     [Fact]
     public async Task The_folder_of_etcd_is_not_taken_for_a_partition_to_wipe()
     {
-        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.InMaintenance(), "worker"));
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(ScriptedNode.InMaintenance(), "worker"));
         using var connection = TestChannels.Patient.Connect(
             new TalosTarget
             {
@@ -147,7 +147,7 @@ public sealed class RecordedReadersTests
         Assert.Equal(["EPHEMERAL"], await new NodeResources(new ResourceState(connection)).DataPartitionsAsync(Cancel));
     }
 
-    private static FakeNode WithRecordings(FakeNode node, string state)
+    private static ScriptedNode WithRecordings(ScriptedNode node, string state)
     {
         var files = RecordedFiles.Find($"talos/{state}", "*.json");
         foreach (var resource in files.SelectMany(file => Recordings.Read(state, Path.GetFileNameWithoutExtension(file))))

@@ -20,7 +20,7 @@ public sealed class NoticingTests : ChainedSlot
         using var follower = new LinkChainer(filter, Pins);
         follower.Check(Veth.Nic);
         var index = Veth.Nic.Index;
-        using var pacer = Veth.Node.Inside(() => new FollowPacer(nics => follower.Check(nics.Find(index)!), interval: s_never));
+        using var pacer = Veth.Node.Inside(() => new XdpSlotPoller(nics => follower.Check(nics.Find(index)!), interval: s_never));
 
         AssertInSomeTry("nobody looked after the update", () =>
         {
@@ -36,7 +36,7 @@ public sealed class NoticingTests : ChainedSlot
     public void After_a_load_it_is_looked_again_and_again_since_the_update_comes_later()
     {
         var looks = 0;
-        using var pacer = new FollowPacer(_ => Interlocked.Increment(ref looks), interval: s_never);
+        using var pacer = new XdpSlotPoller(_ => Interlocked.Increment(ref looks), interval: s_never);
 
         AssertInSomeTry("one load did not bring ten looks", () =>
         {

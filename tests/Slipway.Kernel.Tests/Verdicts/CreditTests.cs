@@ -17,10 +17,10 @@ public sealed class CreditTests
         ForTwoCpus = 4;
 
     private static readonly byte[] Ping = Parcel
-        .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new Dice(1)))
+        .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new SeededRandom(1)))
         .From(TestNetwork.Known, Framing.PlainIpv4);
     private static readonly byte[] StrangersPing = Parcel
-        .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new Dice(1)))
+        .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new SeededRandom(1)))
         .From(TestNetwork.Unknown, Framing.PlainIpv4);
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class CreditTests
             .Select(number => new IPAddress([100, (byte)(64 + (number >> 16)), (byte)(number >> 8), (byte)number]))
             .First(one => (Bucket(one) ^ Bucket(TestNetwork.Known.Ipv4)) == 0x8000);
         var others = Parcel
-            .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new Dice(1)))
+            .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(new SeededRandom(1)))
             .From(new Sender("known by prefix", address, TestNetwork.Known.Ipv6, TestNetwork.Known.Meta), Framing.PlainIpv4);
         using var filter = Capped(PeerGroup.Known, new(Limit.Packets(Cap), Limit.None), tables);
 

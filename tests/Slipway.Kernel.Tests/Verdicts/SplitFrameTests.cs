@@ -28,7 +28,7 @@ public sealed class SplitFrameTests
     {
         using var comparison = new Comparison(TestNetwork.Tables);
         var deepest = Framing.WithShape("all options, QinQ", new Ipv4Shape { OptionWords = 10 }, VlanTag.Outer, VlanTag.Inner);
-        foreach (var letter in GoodLetters.All(new Dice(Seed)).Concat(BadLetters.All(new Dice(Seed))))
+        foreach (var letter in GoodLetters.All(new SeededRandom(Seed)).Concat(BadLetters.All(new SeededRandom(Seed))))
         {
             foreach (var framing in new[] { Framing.PlainIpv4, Framing.PlainIpv6, Framing.All[^1], deepest })
             {

@@ -40,19 +40,19 @@ public sealed class PatchFuzzTests
     [InlineData("machine: {sysctls: {a: b}}", "[{\"op\": \"add\", \"path\": \"/machine/sysctls/x\", \"value\": \"\\ufffd\\u0000\"}]")]
     [InlineData("machine: {sysctls: {a: b}}", "[{\"op\": \"move\", \"from\": \"/machine/sysctls\", \"path\": \"/machine/sys\ufffds\"}]")]
     public void What_fuzzing_found_once_breaks_no_law_any_more(string config, string patch) =>
-        PatchLaws.Check(new PatchInput(config, patch));
+        PatchInvariants.Check(new PatchInput(config, patch));
 
     [Fact]
     public void Every_seed_reaches_the_engine_whole()
     {
         foreach (var config in Seeds.Configs)
         {
-            Assert.StartsWith("patch: ok", PatchLaws.Check(new PatchInput(config, "")), StringComparison.Ordinal);
+            Assert.StartsWith("patch: ok", PatchInvariants.Check(new PatchInput(config, "")), StringComparison.Ordinal);
         }
 
         Assert.All(Seeds.Patches, patch =>
             Assert.Contains(Seeds.Configs, config =>
-                PatchLaws.Check(new PatchInput(config, patch)).StartsWith("patch: ok", StringComparison.Ordinal)
+                PatchInvariants.Check(new PatchInput(config, patch)).StartsWith("patch: ok", StringComparison.Ordinal)
             )
         );
     }

@@ -55,8 +55,12 @@ public sealed class TalosWarningsTests
     {
         var kinds = FieldCatalog.Talos.Kinds;
 
-        Assert.DoesNotContain(EarlierPlace.All, place => place.Field is { } name && !kinds[place.Kind].Children.ContainsKey(name));
-        Assert.Empty(OldForm.All.Select(form => form.Kind).Except([.. EarlierPlace.All.Select(place => place.Kind), "VolumeConfig"]));
+        Assert.DoesNotContain(LegacyFieldMapping.All, place => place.Field is { } name && !kinds[place.Kind].Children.ContainsKey(name));
+        Assert.Empty(
+            LegacyFieldConflict
+                .All.Select(form => form.Kind)
+                .Except([.. LegacyFieldMapping.All.Select(place => place.Kind), "VolumeConfig"])
+        );
     }
 
     [Theory]

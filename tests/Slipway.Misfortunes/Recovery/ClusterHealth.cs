@@ -5,7 +5,7 @@ namespace Slipway.Misfortunes.Recovery;
 /// <summary>Checks the simulated machines themselves, so that a status which misses a problem does not count as a recovery.</summary>
 internal static class ClusterHealth
 {
-    public static IEnumerable<string> FindProblems(Site site, Sheet spec)
+    public static IEnumerable<string> FindProblems(Site site, EditableSpec spec)
     {
         if (site.Clusters.FindAll(cluster => cluster.HasQuorum) is not [var etcd])
         {
@@ -43,7 +43,7 @@ internal static class ClusterHealth
         }
     }
 
-    private static string? FindProblem(Site site, Sheet spec, Entry node, Etcd etcd)
+    private static string? FindProblem(Site site, EditableSpec spec, Entry node, Etcd etcd)
     {
         var machine = site.Owning(node.Install)!;
         if (!machine.Runs || machine.Address != node.Address || machine.Active!.Hostname != node.Name)

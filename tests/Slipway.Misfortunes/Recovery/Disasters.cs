@@ -3,18 +3,18 @@ using Slipway.Misfortunes.Simulation;
 namespace Slipway.Misfortunes.Recovery;
 
 /// <summary>The last faults of a seed, which the <see cref="Operator"/> recovers from together with all that the seed left.</summary>
-internal sealed class Disasters(Desk desk, Site site, Referee referee, Story story, Random random)
+internal sealed class Disasters(Workstation desk, Site site, InvariantChecker referee, ScenarioLog story, Random random)
 {
-    private readonly Mishaps _mishaps = new(site, referee, story, random);
+    private readonly MachineFaults _mishaps = new(site, referee, story, random);
 
     /// <summary>Takes the backups that an operator has: an etcd snapshot, and a copy of the state directory.</summary>
-    public async Task BackUpAsync(Sheet spec)
+    public async Task BackUpAsync(EditableSpec spec)
     {
         await RunAsync(spec, "etcd", "snapshot", Operator.Snapshot, "--force");
         desk.BackUpState();
     }
 
-    public async Task StrikeAndRecoverAsync(Sheet spec)
+    public async Task StrikeAndRecoverAsync(EditableSpec spec)
     {
         if (story.Faults.Count > 0)
         {
@@ -42,7 +42,7 @@ internal sealed class Disasters(Desk desk, Site site, Referee referee, Story sto
         await new Operator(desk, site, referee, story, random).RecoverAsync(spec);
     }
 
-    private void StrikeMachines(Sheet spec, List<Machine> running)
+    private void StrikeMachines(EditableSpec spec, List<Machine> running)
     {
         var withData = running.FindAll(machine => machine.Disks.Exists(disk => disk.Volume is not null));
         random.Draw<Action>(
@@ -84,7 +84,7 @@ internal sealed class Disasters(Desk desk, Site site, Referee referee, Story sto
         }
     }
 
-    private async Task ReturnOldMembersAsync(Sheet spec)
+    private async Task ReturnOldMembersAsync(EditableSpec spec)
     {
         if (random.OneIn(2))
         {
@@ -129,7 +129,7 @@ internal sealed class Disasters(Desk desk, Site site, Referee referee, Story sto
         }
     }
 
-    private async Task RunAsync(Sheet spec, params string[] words)
+    private async Task RunAsync(EditableSpec spec, params string[] words)
     {
         story.Step($"slipway {string.Join(' ', words)}");
         referee.Begin(spec.Nodes);

@@ -8,7 +8,7 @@ namespace Slipway.Misfortunes.Recovery;
 /// Performs the parts of advice that are not commands: work at the rack, and edits of the spec. It uses only what a machine's console
 /// shows, and finds a node's machine by the serial number in the spec.
 /// </summary>
-internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story story)
+internal sealed class ManualWork(Workstation desk, Site site, InvariantChecker referee, ScenarioLog story)
 {
     private const string Address = "ADDRESS";
     private const string Fingerprint = "=FINGERPRINT";
@@ -16,7 +16,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     /// <summary>The machines that the operator has chosen as replacements, by node name.</summary>
     private readonly Dictionary<string, Machine> _replacements = [];
 
-    public Sheet Spec { get; set; } = new([]);
+    public EditableSpec Spec { get; set; } = new([]);
 
     /// <summary>False if the option's condition does not hold, such as "if the machine is gone for good" for one that runs.</summary>
     /// <param name="advice">The choice that the option is part of.</param>
@@ -181,13 +181,13 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         && (machine.Hangs || (machine is { Power: Power.Off, IsScrapped: false } && site.At(machine.Address) is null));
 
     /// <returns>Null if the operator finds no other value than the spec has.</returns>
-    private Sheet? Edit(ManualStep.EditSpec step)
+    private EditableSpec? Edit(ManualStep.EditSpec step)
     {
         var edited = FindEntry(step.Node) is { } node ? EditNode(node, step) : EditCluster(step);
         return edited.Text == Spec.Text ? null : edited;
     }
 
-    private Sheet EditCluster(ManualStep.EditSpec step)
+    private EditableSpec EditCluster(ManualStep.EditSpec step)
     {
         switch (step)
         {
@@ -210,7 +210,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         }
     }
 
-    private Sheet EditNode(Entry node, ManualStep.EditSpec step)
+    private EditableSpec EditNode(Entry node, ManualStep.EditSpec step)
     {
         var meant = FindMeantMachine(node.Name);
         var machine = meant.IsScrapped ? site.At(node.Address) ?? meant : meant;
@@ -226,11 +226,11 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
             _ => Spec,
         };
 
-        Sheet Replace(Entry edited) => Spec with { Nodes = Spec.Nodes.Replace(node, edited) };
+        EditableSpec Replace(Entry edited) => Spec with { Nodes = Spec.Nodes.Replace(node, edited) };
     }
 
     /// <summary>Gives the node an address. A node that has this address in the spec gets the first node's in exchange.</summary>
-    private Sheet Move(Entry node, string address)
+    private EditableSpec Move(Entry node, string address)
     {
         var nodes = Spec.Nodes.ConvertAll(other => other.Address == address ? other with { Address = node.Address } : other);
         return Spec with { Nodes = nodes.Replace(node, node with { Address = address }) };

@@ -12,7 +12,7 @@ namespace Slipway.Misfortunes.Recovery;
 /// An operator who does not know what went wrong. The operator runs 'slipway status', follows the advice of its first finding, and
 /// follows the hint of each command that fails, until the status has no findings.
 /// </summary>
-internal sealed class Operator(Desk desk, Site site, Referee referee, Story story, Random random)
+internal sealed class Operator(Workstation desk, Site site, InvariantChecker referee, ScenarioLog story, Random random)
 {
     /// <summary>The file name of the operator's etcd backup.</summary>
     public const string Snapshot = "etcd.db";
@@ -32,7 +32,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
     private int _steps;
 
     /// <returns>The spec as the recovery left it.</returns>
-    public async Task<Sheet> RecoverAsync(Sheet spec)
+    public async Task<EditableSpec> RecoverAsync(EditableSpec spec)
     {
         story.Step("the operator follows the advice");
         _work.Spec = spec;

@@ -42,7 +42,7 @@ internal sealed partial class Config(Sensitive text)
     /// <summary>Of machine.env, which Talos reads only when it boots.</summary>
     public string Variable { get; } = Find(text, "SETTING: ").TrimEnd('}', ' ');
 
-    /// <inheritdoc cref="Sheet.Resolver"/>
+    /// <inheritdoc cref="EditableSpec.Resolver"/>
     public int Resolver { get; } = int.TryParse(NameServer().Match(text.Reveal()).Value, out var last) ? last : 0;
 
     public IReadOnlyList<(string Name, string Serial)> Volumes { get; } =

@@ -15,7 +15,7 @@ namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The Kubernetes API and helm. Both answer only while etcd has a quorum.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed partial class KubernetesPort(Site site, Referee referee, CancellationToken killed)
+internal sealed partial class KubernetesPort(Site site, InvariantChecker referee, CancellationToken killed)
     : IClusterConnector,
         ICluster,
         IUrgentPods

@@ -8,7 +8,7 @@ using Slipway.Rehearsal.Kubernetes.Containers;
 namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The pods of a validator of the spec: Kubernetes makes them from its StatefulSets, and the machines run them.</summary>
-internal sealed class PairPods(Site site, Story story, PairReferee referee)
+internal sealed class PairPods(Site site, ScenarioLog story, PairChecker referee)
 {
     public const string VoteAccount = "Vote111111111111111111111111111111111111111";
 
@@ -207,7 +207,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     private static bool IsWanted(Manifest set) => $"{set.Content["spec"]!["replicas"]}" != "0";
 
     private static bool Owns(Manifest set, Manifest pod) =>
-        new SetView(set).PodId == pod.Id ? IsWanted(set) : WorkPod.IdOf(new(set)) == pod.Id;
+        new StatefulSetView(set).PodId == pod.Id ? IsWanted(set) : WorkPod.IdOf(new(set)) == pod.Id;
 
     private static string UidOf(Manifest pod) => (string)pod.Content["metadata"]!["uid"]!;
 
@@ -303,7 +303,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         var objects = data.Objects.RemoveAll(one => one.Id.Kind == "Pod" && (!sets.Exists(set => Owns(set, one)) || HasEnded(one)));
         foreach (var set in sets.Where(IsWanted))
         {
-            var (id, node) = (new SetView(set).PodId, set.Id.Name);
+            var (id, node) = (new StatefulSetView(set).PodId, set.Id.Name);
             if (!objects.Exists(one => one.Id == id) && !data.Nodes[node].IsCordoned && site.Behind(node) is not null)
             {
                 var pod = JsonNode.Parse(set.Content["spec"]!["template"]!.ToJsonString())!.AsObject();

@@ -13,7 +13,7 @@ namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The connections of one command.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed class Fleet(Site site, Referee referee, string talosCa, CancellationToken killed) : ITalosFleet
+internal sealed class Fleet(Site site, InvariantChecker referee, string talosCa, CancellationToken killed) : ITalosFleet
 {
     private readonly string _talosCa = SecretsYaml.Encode(talosCa);
 
@@ -23,7 +23,8 @@ internal sealed class Fleet(Site site, Referee referee, string talosCa, Cancella
 }
 
 /// <summary>The Talos API of whichever machine has the node's address at the moment of a call.</summary>
-internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee referee, string talosCa, CancellationToken killed) : ITalosNode
+internal sealed partial class TalosPort(NodeSpec spec, Site site, InvariantChecker referee, string talosCa, CancellationToken killed)
+    : ITalosNode
 {
     private static readonly Dictionary<string, IReadOnlyList<string>> s_folders = new()
     {

@@ -43,14 +43,14 @@ public sealed partial class LayersTests
         AssertNone(
             s_references.Where(used =>
                 !Worldly().IsMatch(used.From)
-                && used.From is not ("Operations/Up/DayZero.cs" or "Operations/Up/Planner.cs")
+                && used.From is not ("Operations/Up/UpPhases.cs" or "Operations/Up/Planner.cs")
                 && Worldly().IsMatch(used.To)
             )
         );
 
     [Theory]
-    [InlineData("Operations/Up/Planner.cs", "Operations/Up/DayZero.cs")]
-    [InlineData("Operations/Up/DayZero.cs", "Engine/Plans/PhaseIds.cs")]
+    [InlineData("Operations/Up/Planner.cs", "Operations/Up/UpPhases.cs")]
+    [InlineData("Operations/Up/UpPhases.cs", "Engine/Plans/PhaseIds.cs")]
     [InlineData("Engine/Plans/Plan.cs", "Engine/Plans/PlannedAction.cs")]
     public void Calls_constants_and_signatures_count_as_references(string from, string to) =>
         Assert.Contains(new FileReference(from, to), s_references);

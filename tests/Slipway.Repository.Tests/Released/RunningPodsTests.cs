@@ -84,7 +84,7 @@ public sealed class RunningPodsTests
     private static PairMember Released(int format = 4, int index = 0)
     {
         var set = Manifest.Read(JsonNode.Parse(Read("statefulsets.json", format))![index]!.AsObject());
-        return new(set.Id.Name, set, new SetView(set).Template.Json.DeepClone().AsObject());
+        return new(set.Id.Name, set, new StatefulSetView(set).Template.Json.DeepClone().AsObject());
     }
 
     private static PairMember Update(PairMember live, string text)

@@ -49,7 +49,7 @@ public sealed class ScriptSurfaceTests
             "phases.txt",
             [
                 .. constants.Select(constant => $"phase: {constant.GetRawConstantValue()}"),
-                .. DayZero.Phases.Select(phase => $"phase of up: {phase.Id}"),
+                .. UpPhases.Phases.Select(phase => $"phase of up: {phase.Id}"),
             ]
         );
     }

@@ -104,7 +104,7 @@ internal sealed partial class PairBench
                 _hasVoteHistory = false;
                 break;
             case ["new", "identity"]:
-                AccountIdentity = SimulatedKeys.Key("new");
+                AccountIdentity = SimulatedValidatorState.Key("new");
                 SecretKey = AccountIdentity;
                 break;
             case ["only", "getHealth"]:

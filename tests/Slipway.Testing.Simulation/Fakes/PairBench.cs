@@ -51,7 +51,7 @@ internal sealed partial class PairBench : IDisposable
 
     private readonly Dictionary<string, JsonObject> _maps = [];
 
-    private string _heldKey = SimulatedKeys.Key("staked");
+    private string _heldKey = SimulatedValidatorState.Key("staked");
 
     public PairBench(int nodes = 2)
     {
@@ -120,9 +120,9 @@ internal sealed partial class PairBench : IDisposable
     /// <summary>The replay of <see cref="StallingNode"/> stands between these slots.</summary>
     public (long From, long Until) Stall { get; set; }
 
-    public string AccountIdentity { get; set; } = SimulatedKeys.Key("staked");
+    public string AccountIdentity { get; set; } = SimulatedValidatorState.Key("staked");
 
-    public string SecretKey { get; set; } = SimulatedKeys.Key("staked");
+    public string SecretKey { get; set; } = SimulatedValidatorState.Key("staked");
 
     /// <summary>Each action runs once, after the step or the report of progress that is its key.</summary>
     public Dictionary<string, Action> After { get; } = [];
@@ -315,9 +315,9 @@ internal sealed partial class PairBench : IDisposable
 
     private JsonObject Pod(string node)
     {
-        var pod = new SetView(Sets[0]).Template.Json.DeepClone().AsObject();
+        var pod = new StatefulSetView(Sets[0]).Template.Json.DeepClone().AsObject();
         pod["metadata"]!["uid"] = $"{_pods[node]}";
-        var checksum = SetView.Pick(Sets).First(set => set.Node == node).Template.Checksum;
+        var checksum = StatefulSetView.Pick(Sets).First(set => set.Node == node).Template.Checksum;
         pod["metadata"]!["annotations"]![ValidatorObjects.Checksum] = node == Outdated ? "old" : checksum;
         pod["status"] = JsonNode.Parse("""{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}""");
         if (node == _terminatingPod)
@@ -366,7 +366,7 @@ internal sealed partial class PairBench : IDisposable
         }
 
         var answers = Slot - _pods[node] >= SlotsToStart && !Clients.Has(node, ClientFaults.Frozen);
-        var identity = Clients.IsHolder(node) ? _heldKey : SimulatedKeys.Key(node);
+        var identity = Clients.IsHolder(node) ? _heldKey : SimulatedValidatorState.Key(node);
         if (!words.Contains(HolderScripts.Name))
         {
             return answers && words[0] != "cat"

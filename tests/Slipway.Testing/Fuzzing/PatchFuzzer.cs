@@ -39,7 +39,7 @@ internal sealed class PatchFuzzer
     /// <exception cref="Exception">Anything that comes out of the engine is a find.</exception>
     public void Try(PatchInput input)
     {
-        if (_outcomes.Add(PatchLaws.Check(input)) && _pool.Count < MostKept)
+        if (_outcomes.Add(PatchInvariants.Check(input)) && _pool.Count < MostKept)
         {
             _pool.Add(input);
         }

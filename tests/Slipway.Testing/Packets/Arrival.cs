@@ -32,7 +32,7 @@ internal sealed record Arrival(Hook Hook, byte[] Frame, FrameLayout Layout, IRea
     /// <summary>Endless good, bad and mutated frames, split anywhere, and often with the shortest linear part.</summary>
     public static IEnumerable<Arrival> RandomlySplit(ulong seed, int shortestLinear)
     {
-        var (dice, mutations) = (new Dice(seed), new Mutations(seed, TestNetwork.Senders));
+        var (dice, mutations) = (new SeededRandom(seed), new Mutations(seed, TestNetwork.Senders));
         var letters = Letters(dice);
         while (true)
         {
@@ -47,7 +47,7 @@ internal sealed record Arrival(Hook Hook, byte[] Frame, FrameLayout Layout, IRea
     /// <summary>Endless joined packets of good and bad datagrams.</summary>
     public static IEnumerable<Arrival> RandomlyJoined(ulong seed)
     {
-        var dice = new Dice(seed);
+        var dice = new SeededRandom(seed);
         var datagrams = Letters(dice)
             .Select(letter => letter.Parcel)
             .Where(parcel => parcel.Protocol == Headers.Udp)
@@ -66,10 +66,10 @@ internal sealed record Arrival(Hook Hook, byte[] Frame, FrameLayout Layout, IRea
         }
     }
 
-    private static List<Letter> Letters(Dice dice) => [.. GoodLetters.All(dice), .. BadLetters.All(dice)];
+    private static List<Letter> Letters(SeededRandom dice) => [.. GoodLetters.All(dice), .. BadLetters.All(dice)];
 
     /// <summary>Extension headers that put the ports up to 16 KB into the frame.</summary>
-    private static Framing LongChain(Dice dice)
+    private static Framing LongChain(SeededRandom dice)
     {
         var units = dice.OneIn(2) ? 255 : dice.Below(256);
         var options = Ipv6Extension.DestinationOptions with { Content = [0, (byte)units, .. new byte[8 * units + 6]] };

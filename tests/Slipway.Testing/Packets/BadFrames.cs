@@ -7,7 +7,7 @@ namespace Slipway.Testing.Packets;
 /// <summary>Packets whose IP header already condemns them, with a ping inside that would be good.</summary>
 internal static class BadFrames
 {
-    public static IEnumerable<Sample> All(Dice dice)
+    public static IEnumerable<Sample> All(SeededRandom dice)
     {
         var ping = new Letter(Parcel.Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(dice)), PortRole.Gossip, Reason.Accepted);
         return TestNetwork
@@ -91,7 +91,7 @@ internal static class BadFrames
             );
     }
 
-    private static IEnumerable<Sample> FirstFragments(Dice dice, Letter ping, Sender sender)
+    private static IEnumerable<Sample> FirstFragments(SeededRandom dice, Letter ping, Sender sender)
     {
         var first = Framing.WithShape("first fragment", new Ipv4Shape { Fragment = 0x2000 });
         var firstIpv6 = Framing.WithExtensions("first fragment", Ipv6Extension.Fragment(0, more: true));
@@ -110,7 +110,7 @@ internal static class BadFrames
         }
     }
 
-    private static IEnumerable<Sample> ForgedSources(Dice dice)
+    private static IEnumerable<Sample> ForgedSources(SeededRandom dice)
     {
         foreach (
             var text in new[]

@@ -6,13 +6,13 @@ namespace Slipway.Testing.Packets;
 /// <summary>Segments in sound IP packets that no peer sends.</summary>
 internal static class BadLetters
 {
-    public static IEnumerable<Letter> All(Dice dice) =>
+    public static IEnumerable<Letter> All(SeededRandom dice) =>
         [.. GossipOf(dice), .. ShredsOf(dice), .. RepairOf(dice), .. QuicOf(dice), .. TransactionsOf(dice), .. Segments(dice)];
 
     /// <summary>
     /// Every length that a message could be cut or stretched to, the IP and UDP headers agreeing. One byte is a port check.
     /// </summary>
-    public static IEnumerable<Letter> WrongLengths(Dice dice)
+    public static IEnumerable<Letter> WrongLengths(SeededRandom dice)
     {
         var prune = GossipMessages.Prune(dice, 3);
         var pull = GossipMessages.PullResponse(dice, 17, GossipMessages.Longest);
@@ -68,7 +68,7 @@ internal static class BadLetters
         }
     }
 
-    private static IEnumerable<Letter> GossipOf(Dice dice)
+    private static IEnumerable<Letter> GossipOf(SeededRandom dice)
     {
         foreach (var tag in new uint[] { 6, 7, 255, 256, 0x01000000, uint.MaxValue })
         {
@@ -113,7 +113,7 @@ internal static class BadLetters
         }
     }
 
-    private static IEnumerable<Letter> ShredsOf(Dice dice)
+    private static IEnumerable<Letter> ShredsOf(SeededRandom dice)
     {
         foreach (var variant in new[] { 0, 1, 2, 3, 0xC, 0xD, 0xE, 0xF })
         {
@@ -153,7 +153,7 @@ internal static class BadLetters
         }
     }
 
-    private static IEnumerable<Letter> RepairOf(Dice dice)
+    private static IEnumerable<Letter> RepairOf(SeededRandom dice)
     {
         foreach (var tag in new uint[] { 0, 1, 6, 15, 0x08000000, uint.MaxValue })
         {
@@ -189,7 +189,7 @@ internal static class BadLetters
         }
     }
 
-    private static IEnumerable<Letter> QuicOf(Dice dice)
+    private static IEnumerable<Letter> QuicOf(SeededRandom dice)
     {
         yield return Letter.Udp("empty datagram to QUIC", TestNetwork.TpuQuic, [], Reason.QuicHeader);
         yield return Letter.Udp(
@@ -201,7 +201,7 @@ internal static class BadLetters
         yield return Letter.Udp("long header of 20 bytes", TestNetwork.Quic, QuicPackets.Handshake(dice, 20), Reason.QuicHeader);
     }
 
-    private static IEnumerable<Letter> TransactionsOf(Dice dice)
+    private static IEnumerable<Letter> TransactionsOf(SeededRandom dice)
     {
         yield return Letter.Udp("empty datagram to the TPU", TestNetwork.Tpu, [], Reason.Transaction);
         yield return Letter.Udp("transaction without signatures", TestNetwork.Tpu, [0, .. dice.Bytes(200)], Reason.Transaction);
@@ -214,7 +214,7 @@ internal static class BadLetters
         yield return Letter.Udp("transaction of 1233 bytes", TestNetwork.Tpu, Transactions.Vote(dice, 1, 1233), Reason.Transaction);
     }
 
-    private static IEnumerable<Letter> Segments(Dice dice)
+    private static IEnumerable<Letter> Segments(SeededRandom dice)
     {
         const TcpFlags Christmas = TcpFlags.Fin | TcpFlags.Psh | TcpFlags.Urg;
         foreach (

@@ -12,7 +12,7 @@ internal static class ForeignFrames
         TypePppoe = 0x8864,
         TypeMacsec = 0x88E5;
 
-    public static IEnumerable<Sample> All(Dice dice) =>
+    public static IEnumerable<Sample> All(SeededRandom dice) =>
         [
             .. OfLinks(dice),
             .. ToOthers(dice),
@@ -22,7 +22,7 @@ internal static class ForeignFrames
             .. Fragments(dice),
         ];
 
-    private static IEnumerable<Sample> OfLinks(Dice dice)
+    private static IEnumerable<Sample> OfLinks(SeededRandom dice)
     {
         foreach (var type in new ushort[] { Headers.TypeArp, TypeLldp, TypeMpls, TypePppoe, TypeMacsec, 0x0000, 46 })
         {
@@ -43,7 +43,7 @@ internal static class ForeignFrames
         );
     }
 
-    private static IEnumerable<Sample> ToOthers(Dice dice)
+    private static IEnumerable<Sample> ToOthers(SeededRandom dice)
     {
         var broadcast = IPAddress.Broadcast;
         foreach (var destination in new[] { TestNetwork.PodIpv4, broadcast, IPAddress.Any, IPAddress.Parse("224.0.0.251") })
@@ -76,7 +76,7 @@ internal static class ForeignFrames
         }
     }
 
-    private static IEnumerable<Sample> OfOtherProtocols(Dice dice)
+    private static IEnumerable<Sample> OfOtherProtocols(SeededRandom dice)
     {
         foreach (var sender in TestNetwork.Senders)
         {
@@ -121,7 +121,7 @@ internal static class ForeignFrames
         }
     }
 
-    private static IEnumerable<Sample> ToOtherPorts(Dice dice)
+    private static IEnumerable<Sample> ToOtherPorts(SeededRandom dice)
     {
         var inner = GoodFrame(dice);
         foreach (var sender in TestNetwork.Senders)
@@ -160,7 +160,7 @@ internal static class ForeignFrames
         }
     }
 
-    private static IEnumerable<Sample> ToProtectedPorts(Dice dice)
+    private static IEnumerable<Sample> ToProtectedPorts(SeededRandom dice)
     {
         foreach (var sender in TestNetwork.Senders)
         {
@@ -181,7 +181,7 @@ internal static class ForeignFrames
         }
     }
 
-    private static IEnumerable<Sample> Fragments(Dice dice)
+    private static IEnumerable<Sample> Fragments(SeededRandom dice)
     {
         foreach (var sender in TestNetwork.Senders)
         {
@@ -207,7 +207,7 @@ internal static class ForeignFrames
         }
     }
 
-    private static byte[] GoodFrame(Dice dice) =>
+    private static byte[] GoodFrame(SeededRandom dice) =>
         Parcel.Udp("", TestNetwork.Gossip, GossipMessages.Tagged(dice, 99, 50)).From(TestNetwork.Banned, Framing.PlainIpv4);
 
     private static Sample Untouched(string name, byte[] frame, Reason reason) =>

@@ -5,7 +5,7 @@ namespace Slipway.Testing.Packets;
 /// <summary>Everything that a Solana node receives when nobody means it harm.</summary>
 internal static class GoodLetters
 {
-    public static IEnumerable<Letter> All(Dice dice) =>
+    public static IEnumerable<Letter> All(SeededRandom dice) =>
         [
             .. GossipMessagesOf(dice),
             .. ShredsOf(dice),
@@ -28,7 +28,7 @@ internal static class GoodLetters
         }
     }
 
-    private static IEnumerable<Letter> GossipMessagesOf(Dice dice)
+    private static IEnumerable<Letter> GossipMessagesOf(SeededRandom dice)
     {
         yield return Letter.Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(dice));
         yield return Letter.Udp("pong", TestNetwork.Gossip, GossipMessages.Pong(dice));
@@ -62,7 +62,7 @@ internal static class GoodLetters
         }
     }
 
-    private static IEnumerable<Letter> ShredsOf(Dice dice)
+    private static IEnumerable<Letter> ShredsOf(SeededRandom dice)
     {
         foreach (var variant in Shreds.Variants)
         {
@@ -84,7 +84,7 @@ internal static class GoodLetters
         }
     }
 
-    private static IEnumerable<Letter> RepairOf(Dice dice)
+    private static IEnumerable<Letter> RepairOf(SeededRandom dice)
     {
         yield return Letter.Udp("ping of a repair server", TestNetwork.Repair, GossipMessages.Tagged(dice, 0, 132));
         yield return Letter.Udp("pong to the repair server", TestNetwork.ServeRepair, RepairRequests.Pong(dice));
@@ -107,7 +107,7 @@ internal static class GoodLetters
         }
     }
 
-    private static IEnumerable<Letter> QuicOf(Dice dice)
+    private static IEnumerable<Letter> QuicOf(SeededRandom dice)
     {
         foreach (var length in new[] { 1200, 1232, 1252 })
         {
@@ -132,7 +132,7 @@ internal static class GoodLetters
         yield return Letter.Udp("a server's short Initial to one who dialled", TestNetwork.Quic, QuicPackets.Initial(dice, 150));
     }
 
-    private static IEnumerable<Letter> TransactionsOf(Dice dice)
+    private static IEnumerable<Letter> TransactionsOf(SeededRandom dice)
     {
         foreach (var signatures in new[] { 1, 2, 12 })
         {
@@ -145,7 +145,7 @@ internal static class GoodLetters
         }
     }
 
-    private static IEnumerable<Letter> Connections(Dice dice)
+    private static IEnumerable<Letter> Connections(SeededRandom dice)
     {
         const TcpFlags Sync = TcpFlags.Syn,
             Data = TcpFlags.Psh | TcpFlags.Ack;

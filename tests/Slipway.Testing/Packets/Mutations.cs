@@ -43,13 +43,13 @@ internal sealed class Mutations
     ];
     private static readonly ushort[] Ports = [.. TestNetwork.Tables.UdpRoles.Keys, .. TestNetwork.Tables.TcpRoles.Keys];
 
-    private readonly Dice _dice;
+    private readonly SeededRandom _dice;
     private readonly byte[][] _pool;
     private readonly byte[] _buffer = new byte[Longest];
 
     public Mutations(ulong seed, IReadOnlyList<Sender> senders)
     {
-        _dice = new Dice(seed);
+        _dice = new SeededRandom(seed);
         Letter[] letters = [.. GoodLetters.All(_dice), .. GoodLetters.All(_dice), .. BadLetters.All(_dice)];
         _pool =
         [

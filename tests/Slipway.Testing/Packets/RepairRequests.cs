@@ -13,7 +13,7 @@ internal static class RepairRequests
     /// <summary>
     /// Tag, signature 64, sender 32, recipient 32 at 100, time u64 in ms at 132, nonce u32 at 140, then what the kind has.
     /// </summary>
-    public static byte[] Create(Dice dice, uint tag, int length, ReadOnlySpan<byte> recipient)
+    public static byte[] Create(SeededRandom dice, uint tag, int length, ReadOnlySpan<byte> recipient)
     {
         var request = GossipMessages.Tagged(dice, tag, length);
         recipient.CopyTo(request.AsSpan(100));
@@ -21,5 +21,5 @@ internal static class RepairRequests
         return request;
     }
 
-    public static byte[] Pong(Dice dice) => GossipMessages.Tagged(dice, PongTag, 132);
+    public static byte[] Pong(SeededRandom dice) => GossipMessages.Tagged(dice, PongTag, 132);
 }

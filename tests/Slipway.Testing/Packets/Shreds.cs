@@ -19,7 +19,7 @@ internal static class Shreds
     /// <summary>Signature 64, variant, slot u64, index u32, version u16, erasure set u32, then what the variant has.</summary>
     /// <param name="variant">The high nibble at 0x40; the low one is the height of the Merkle proof.</param>
     /// <param name="length">The variant's own length when not given.</param>
-    public static byte[] Create(Dice dice, int variant, ushort version, uint index = 77, int? length = null)
+    public static byte[] Create(SeededRandom dice, int variant, ushort version, uint index = 77, int? length = null)
     {
         var shred = dice.Bytes(length ?? LengthOf(variant));
         shred[0x40] = (byte)(variant << 4 | 6);

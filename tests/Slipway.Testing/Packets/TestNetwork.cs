@@ -41,7 +41,7 @@ internal static class TestNetwork
 
     public static IPAddress PodIpv6 { get; } = IPAddress.Parse("2001:db8:244::7");
 
-    public static byte[] Identity { get; } = new Dice(0x1DE).Bytes(32);
+    public static byte[] Identity { get; } = new SeededRandom(0x1DE).Bytes(32);
 
     public static Sender Unknown { get; } = Someone("unknown", 50, PeerClass.Unknown);
 

@@ -6,7 +6,7 @@ namespace Slipway.Testing.Packets;
 internal static class Transactions
 {
     /// <summary>A vote: one or two signatures, three header bytes, account keys, a blockhash and an instruction.</summary>
-    public static byte[] Vote(Dice dice, int signatures, int length = 0)
+    public static byte[] Vote(SeededRandom dice, int signatures, int length = 0)
     {
         var shortest = 1 + 64 * signatures + 3 + 1 + 2 * 32 + 32 + 40;
         var vote = dice.Bytes(Math.Max(length, shortest));

@@ -53,8 +53,8 @@ public sealed class PeerHashTests
     private static PeerPlan Plan(Func<int, IPAddress> address, int count = 3000) =>
         PeerPlan.Create(Enumerable.Range(0, count).Select(number => Peer.At(address(number), PeerClass.Staked)));
 
-    private static PeerImage Build(PeerPlan plan, PeerHash hash) => PeerImage.Build(plan, hash, 1 << 15, 1 << 13, 1);
+    private static PeerTableImage Build(PeerPlan plan, PeerHash hash) => PeerTableImage.Build(plan, hash, 1 << 15, 1 << 13, 1);
 
-    private static int CountDisplaced(PeerImage image) =>
-        image.Overflow.Count + image.Slots.Where((slot, at) => slot != 0 && (int)(slot >> 61) != at % PeerImage.Ways).Count();
+    private static int CountDisplaced(PeerTableImage image) =>
+        image.Overflow.Count + image.Slots.Where((slot, at) => slot != 0 && (int)(slot >> 61) != at % PeerTableImage.Ways).Count();
 }

@@ -5,7 +5,7 @@ namespace Slipway.Xdp.Tests.Reference;
 
 public sealed class ReferenceFilterTests
 {
-    private static readonly Dice Dice = new(7);
+    private static readonly SeededRandom Dice = new(7);
     private static readonly byte[] Ping = Parcel
         .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(Dice))
         .From(TestNetwork.Unknown, Framing.PlainIpv4);
@@ -183,7 +183,7 @@ public sealed class ReferenceFilterTests
     public void An_explanation_comes_to_the_same_as_the_verdict()
     {
         var filter = new ReferenceFilter(TestNetwork.Tables);
-        Assert.All(PacketCorpus.Foreign(3).Concat(BadFrames.All(new Dice(3))), sample =>
+        Assert.All(PacketCorpus.Foreign(3).Concat(BadFrames.All(new SeededRandom(3))), sample =>
             Assert.Equal(filter.Evaluate(sample.Frame), filter.Explain(sample.Frame).Judgement)
         );
     }

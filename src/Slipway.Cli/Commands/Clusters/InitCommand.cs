@@ -288,7 +288,7 @@ internal sealed class InitCommand : SlipwayCommand
     /// <summary>Prints the spec only if it has no missing value and no error.</summary>
     private static async Task ValidateAndPrintAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
     {
-        SpecFolder.ThrowIfErrors([.. DraftGaps.Find(draft)]);
+        SpecFolder.ThrowIfErrors([.. DraftBlockers.Find(draft)]);
         var text = SpecWriter.Write(draft);
         var (spec, findings) = DraftValidatorOptions.ReadDraft("init", text);
         DiagnosticsView.WriteOrThrow(context.Output, [.. findings.Select(DraftValidatorOptions.ForCommandLine)]);

@@ -41,7 +41,7 @@ internal sealed class ValidateCommand()
         var warnings = findings.Count > 0 ? $", {Count(findings.Count, "warning")}" : "";
         context.Output.Write("Validation", result, $"{request.File}: valid: cluster {spec.Name}, {nodes}{warnings}");
         // This is only a hint, because an offline check cannot distinguish an unused address from a load balancer.
-        var free = FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>());
+        var free = UnassignedEndpoint.Find(spec, new Dictionary<string, NodeObservation>());
         if (free?.FindLeaseHolder(spec) is { } holder)
         {
             context.Output.Hint($"the endpoint is only the maintenanceAddress of {holder.Name}: set it to {NodeEndpoints.Format(holder)}");

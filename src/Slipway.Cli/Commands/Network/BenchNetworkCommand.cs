@@ -57,7 +57,7 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
         {
             Simulated = simulated,
         }.ComparedWith(earlier);
-        report = report with { Network = await MeasuredNetwork.ReadAsync(cluster, session.Fleet, session.Spec, report, cancellationToken) };
+        report = report with { Network = await NetworkChecksum.ReadAsync(cluster, session.Fleet, session.Spec, report, cancellationToken) };
         history.Add(report);
         IReadOnlyList<NetworkBenchReport> runs = [.. earlier, report];
         PrivateFiles.Write(history.Page, BenchPage.Render(session.Spec.Name, runs));

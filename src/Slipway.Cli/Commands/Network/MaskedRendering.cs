@@ -153,7 +153,7 @@ internal sealed class MaskedRendering
         return text.ToString().ReplaceLineEndings("\n").TrimEnd('\n');
     }
 
-    private bool MayShow(Scalar scalar, string place, ShownField? field)
+    private bool MayShow(Scalar scalar, string place, FieldRedactionRule? field)
     {
         var text = scalar.Value;
         if (text.Length == 0 || _scalars.Contains((place, text)))
@@ -180,14 +180,14 @@ internal sealed class MaskedRendering
     /// <returns>
     /// Each event with its path, which is the object's kind followed by the parent keys. The field is null for a mapping key.
     /// </returns>
-    private static List<(ParsingEvent Item, string Place, ShownField? Field)> Parse(string document)
+    private static List<(ParsingEvent Item, string Place, FieldRedactionRule? Field)> Parse(string document)
     {
         var parser = new Parser(new StringReader($"{document}\n"));
-        var events = new List<(ParsingEvent, string, ShownField?)>();
+        var events = new List<(ParsingEvent, string, FieldRedactionRule?)>();
         var kind = Array.Find(document.Split('\n'), line => line.StartsWith("kind:", StringComparison.Ordinal)) ?? "";
         try
         {
-            Read(kind, ShownField.Untyped);
+            Read(kind, FieldRedactionRule.Untyped);
             return events;
         }
         catch (YamlException)
@@ -195,7 +195,7 @@ internal sealed class MaskedRendering
             return Parse($"'{Sensitive.Mask}'");
         }
 
-        void Read(string place, ShownField? field)
+        void Read(string place, FieldRedactionRule? field)
         {
             var start = parser.Consume<ParsingEvent>();
             events.Add((start, place, field));

@@ -21,7 +21,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 {
     private readonly Option<string[]> _from = new("--from")
     {
-        Description = $"show only connections from this source, which is {EndArgument.Forms}; repeatable",
+        Description = $"show only connections from this source, which is {NetworkEndArgument.Forms}; repeatable",
         HelpName = "source",
     };
 
@@ -123,7 +123,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         return cut.Length == 0 ? ExitCodes.Ok : ExitCodes.Unsafe;
 
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
-            [.. (context.Get(option) ?? []).Select(text => EndArgument.Parse(nodes, name, text))];
+            [.. (context.Get(option) ?? []).Select(text => NetworkEndArgument.Parse(nodes, name, text))];
     }
 
     private static async Task<Inputs> ReadLiveInputsAsync(CommandContext context, CancellationToken cancellationToken)
@@ -294,7 +294,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 }
 
 /// <summary>Parses the source or destination of a connection from the command line.</summary>
-internal static class EndArgument
+internal static class NetworkEndArgument
 {
     public const string Forms = "a node, an IP address, a DNS name, 'jupiter' (its API pods), or a pod as NAMESPACE/KEY=VALUE";
 

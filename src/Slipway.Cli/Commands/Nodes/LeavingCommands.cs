@@ -7,7 +7,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Commands.Nodes;
 
 /// <summary>Base of the commands that take nodes out of a cluster, with their common options.</summary>
-internal abstract class LeavingCommand : OperationCommand
+internal abstract class NodeRemovalCommandBase : OperationCommand
 {
     private readonly DrainFlags _drain = new();
 
@@ -17,7 +17,7 @@ internal abstract class LeavingCommand : OperationCommand
     protected Option<bool> SwitchedOff { get; } =
         new("--switched-off") { Description = "confirm that a validator's failed machine is powered off; --yes does not confirm this" };
 
-    protected LeavingCommand(string name, string description)
+    protected NodeRemovalCommandBase(string name, string description)
         : base(name, description) => AddOptions([.. _drain.All, _windows.Option]);
 
     /// <summary>True if the operator accepts a network change that cannot be tested and may make the node unreachable.</summary>

@@ -5,7 +5,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class NodeRemoveCommand : LeavingCommand
+internal sealed class NodeRemoveCommand : NodeRemovalCommandBase
 {
     private readonly NodeChoice _nodes;
 

@@ -7,7 +7,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class NodeReplaceCommand : LeavingCommand
+internal sealed class NodeReplaceCommand : NodeRemovalCommandBase
 {
     private readonly NodeChoice _node;
 

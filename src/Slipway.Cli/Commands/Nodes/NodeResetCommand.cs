@@ -3,7 +3,7 @@ using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class NodeResetCommand : LeavingCommand
+internal sealed class NodeResetCommand : NodeRemovalCommandBase
 {
     private readonly NodeChoice _node;
 

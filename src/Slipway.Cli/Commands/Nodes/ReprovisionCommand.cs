@@ -6,7 +6,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class ReprovisionCommand : LeavingCommand
+internal sealed class ReprovisionCommand : NodeRemovalCommandBase
 {
     private readonly NodeChoice _node;
 

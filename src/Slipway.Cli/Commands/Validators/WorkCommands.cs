@@ -12,7 +12,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Commands.Validators;
 
 /// <summary>Base class of the commands that stop a validator, work on its disks or start it. They need no machine configs.</summary>
-internal abstract class WorkCommand(string name, string description) : OperationCommand(name, description)
+internal abstract class ValidatorMaintenanceCommand(string name, string description) : OperationCommand(name, description)
 {
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -27,7 +27,7 @@ internal abstract class WorkCommand(string name, string description) : Operation
     protected abstract Operation Prepare(CommandContext context, ClusterSession session);
 }
 
-internal sealed class ValidatorStopCommand : WorkCommand
+internal sealed class ValidatorStopCommand : ValidatorMaintenanceCommand
 {
     private readonly NodeChoice _nodes;
 
@@ -66,7 +66,7 @@ internal sealed class ValidatorStopCommand : WorkCommand
     }
 }
 
-internal sealed class ValidatorStartCommand : WorkCommand
+internal sealed class ValidatorStartCommand : ValidatorMaintenanceCommand
 {
     private readonly NodeChoice _nodes;
 
@@ -97,7 +97,7 @@ internal sealed class ValidatorStartCommand : WorkCommand
     }
 }
 
-internal sealed class ValidatorEmptyCommand : WorkCommand
+internal sealed class ValidatorEmptyCommand : ValidatorMaintenanceCommand
 {
     private readonly NodeChoice _nodes;
 
@@ -115,7 +115,7 @@ internal sealed class ValidatorEmptyCommand : WorkCommand
         WorkOperations.Empty(ChosenNodes.Select(session.Spec, [], [.. _nodes.SelectNames(context, session.Spec)], "node"));
 }
 
-internal sealed class ValidatorRunCommand : WorkCommand
+internal sealed class ValidatorRunCommand : ValidatorMaintenanceCommand
 {
     private readonly Argument<string> _node = new("node") { Description = "a node, or a validator that has only one node" };
 

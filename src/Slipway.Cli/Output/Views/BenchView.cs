@@ -26,7 +26,7 @@ internal static class BenchView
             string?[] explained = [Target(figure) is "-" ? null : $"target: {Target(figure)}", more == told ? null : more];
             told = more;
             var explanation = string.Join("; ", explained.Where(text => text?.Length > 0));
-            foreach (var part in Narrow.Wrap(explanation, taken: 4, console.GetWidth()).Where(part => part.Length > 0))
+            foreach (var part in TextWrapping.Wrap(explanation, taken: 4, console.GetWidth()).Where(part => part.Length > 0))
             {
                 console.Line($"[grey]    {part}[/]");
             }

@@ -155,7 +155,7 @@ internal static class EvidenceView
     {
         const string Indent = "   ";
         var completed = texts.Select(text => CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text)));
-        return [.. completed.SelectMany(text => Narrow.Wrap(text, Indent.Length, console.GetWidth())).Select(row => Indent + row)];
+        return [.. completed.SelectMany(text => TextWrapping.Wrap(text, Indent.Length, console.GetWidth())).Select(row => Indent + row)];
     }
 
     /// <summary>Counts screen rows, including those that the terminal adds when it wraps a long command.</summary>

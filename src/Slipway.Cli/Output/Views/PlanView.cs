@@ -280,7 +280,7 @@ internal static class PlanView
             ? ("destroys data", "red")
             : (Choice.Format(action.Cost), Symbols.Color(action.Cost));
         var cost = $"  ({tag})";
-        var summary = Narrow.Wrap(action.Summary, "    + ".Length + cost.Length, console.GetWidth());
+        var summary = TextWrapping.Wrap(action.Summary, "    + ".Length + cost.Length, console.GetWidth());
         console.Write(new Text(string.Join("\n      ", summary)));
         console.Write(new Text(cost, Style.Parse(tint)));
         console.WriteLine();

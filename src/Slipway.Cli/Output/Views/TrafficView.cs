@@ -60,14 +60,14 @@ internal static class TrafficView
     private static void List(IAnsiConsole console, IReadOnlyList<TrafficRow> rows)
     {
         var ports = rows.Select(row => row.Port).Distinct().ToList();
-        Print("ports", string.Join(", ", ports.Select(Describe).Select(Narrow.Whole)), 5, "default");
+        Print("ports", string.Join(", ", ports.Select(Describe).Select(TextWrapping.Whole)), 5, "default");
         var widestName = rows.Max(row => row.From.Length);
-        var width = console.GetWidth() == Narrow.Unlimited ? widestName : Math.Min(widestName, LongestName);
+        var width = console.GetWidth() == TextWrapping.Unlimited ? widestName : Math.Min(widestName, LongestName);
         foreach (var source in rows.GroupBy(row => row.From))
         {
             var open = source.Where(row => row.Verdict.GetsThrough).Select(row => row.Port).ToList();
             var unknown = source.Where(row => row.Verdict.Outcome == PolicyOutcome.Unknown).Select(row => row.Port).ToList();
-            var found = open.Count == ports.Count ? "all of them" : string.Join(", ", Shorten(open, ports).Select(Narrow.Whole));
+            var found = open.Count == ports.Count ? "all of them" : string.Join(", ", Shorten(open, ports).Select(TextWrapping.Whole));
             if (unknown.Count > 0)
             {
                 found += $"{(open.Count > 0 ? "; " : "")}unknown: {string.Join(", ", Shorten(unknown, ports))}";

@@ -45,7 +45,7 @@ internal sealed class AddedProfiles
             return null;
         }
 
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         DraftProfiles.WriteEntries(lines, _drafted, _client, asComment: false);
         return lines.ToString();
     }

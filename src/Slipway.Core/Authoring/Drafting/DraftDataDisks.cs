@@ -11,7 +11,7 @@ internal static class DraftDataDisks
     private static readonly string[] s_volumes = ["ledger", "accounts", "snapshots"];
 
     /// <summary>Gives each volume the disk that already holds it, or else an empty disk. Talos does not overwrite other data.</summary>
-    public static OrderedDictionary<string, DiskObservation> Assign(NodeObservation seen, MachineMarks marks)
+    public static OrderedDictionary<string, DiskObservation> Assign(NodeObservation seen, HardwareIdentifiers marks)
     {
         var candidates = FindCandidates(seen, marks);
         var assigned = new OrderedDictionary<string, DiskObservation>();
@@ -38,7 +38,11 @@ internal static class DraftDataDisks
     /// Chooses disks on a replacement machine for the volumes whose configured disks are missing. Skips a volume if no suitable disk is
     /// left.
     /// </summary>
-    public static IEnumerable<(string Volume, DiskObservation Disk)> Reassign(NodeSpec node, NodeObservation seen, MachineMarks marks)
+    public static IEnumerable<(string Volume, DiskObservation Disk)> Reassign(
+        NodeSpec node,
+        NodeObservation seen,
+        HardwareIdentifiers marks
+    )
     {
         var named = node.Disks.ToDictionary(volume => volume.Key, volume => InstallDisk.Find(volume.Value, seen.Disks));
         var candidates = FindCandidates(seen, marks).FindAll(disk => !named.ContainsValue(disk));
@@ -56,10 +60,10 @@ internal static class DraftDataDisks
     /// <summary>
     /// Finds the disks that would be suitable after a wipe. Returns none for a running node, which may be using the data.
     /// </summary>
-    public static List<DiskObservation> FindUsed(NodeObservation seen, MachineMarks marks) =>
+    public static List<DiskObservation> FindUsed(NodeObservation seen, HardwareIdentifiers marks) =>
         seen.IsBlank ? [.. FindCandidates(seen, marks).Where(disk => !IsEmpty(disk, seen)).Take(s_volumes.Length)] : [];
 
-    private static List<DiskObservation> FindCandidates(NodeObservation seen, MachineMarks marks)
+    private static List<DiskObservation> FindCandidates(NodeObservation seen, HardwareIdentifiers marks)
     {
         var system = InstallDiskGuess.Choose(seen.Disks);
         return

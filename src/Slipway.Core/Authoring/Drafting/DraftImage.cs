@@ -98,7 +98,7 @@ internal sealed record DraftImage
             .. KernelArguments.Except(other.KernelArguments),
         ];
 
-    public void Write(DraftLines lines)
+    public void Write(CommentedYamlBuilder lines)
     {
         if (ListKeys().ToList() is [_, ..] keys)
         {

@@ -9,7 +9,7 @@ namespace Slipway.Core.Spec.Drafting;
 internal static class DraftInterfaces
 {
     /// <param name="explain">True to write a comment that explains each key, which is done only for the first node of a file.</param>
-    public static void Write(DraftLines lines, DraftNetwork machine, bool explain)
+    public static void Write(CommentedYamlBuilder lines, DraftNetwork machine, bool explain)
     {
         if (machine.Main is not { } main)
         {
@@ -30,7 +30,7 @@ internal static class DraftInterfaces
     }
 
     /// <summary>Writes the networks for the cluster's own traffic where Talos could otherwise choose an address on another link.</summary>
-    public static void WritePrivateRanges(DraftLines lines, IReadOnlyList<DraftNetwork> machines)
+    public static void WritePrivateRanges(CommentedYamlBuilder lines, IReadOnlyList<DraftNetwork> machines)
     {
         if (machines.Any(machine => machine.NeedsPrivateCidrs) && machines.All(machine => DraftNetwork.Ipv4(machine.Cluster) is not null))
         {
@@ -41,7 +41,7 @@ internal static class DraftInterfaces
     }
 
     /// <summary>Writes the DNS and NTP servers that the installed node would no longer get from its boot medium or from DHCP.</summary>
-    private static void WriteServers(DraftLines lines, DraftNetwork machine, NetworkLink main)
+    private static void WriteServers(CommentedYamlBuilder lines, DraftNetwork machine, NetworkLink main)
     {
         NetworkLink[] drafted = machine.IsPrivate ? [main, machine.Second!] : [main];
         var leased = drafted.Where(link => machine.StaticAddresses(link).Count == 0).ToList();
@@ -67,7 +67,7 @@ internal static class DraftInterfaces
         }
     }
 
-    private static void WriteInterface(DraftLines lines, DraftNetwork machine, NetworkLink link, string key, bool explain)
+    private static void WriteInterface(CommentedYamlBuilder lines, DraftNetwork machine, NetworkLink link, string key, bool explain)
     {
         var seen = machine.Seen(link.Name)!;
         var lower = seen.VlanId > 0 && link.Lower is [var parent] && NameFormats.LinkName.IsValid(parent) ? machine.Seen(parent)! : seen;
@@ -107,7 +107,7 @@ internal static class DraftInterfaces
         WriteAddresses(lines, lower == seen ? 6 : 8, machine.StaticAddresses(link), link, isMain);
     }
 
-    private static void WriteBond(DraftLines lines, BondObservation bond, IEnumerable<LinkObservation> members)
+    private static void WriteBond(CommentedYamlBuilder lines, BondObservation bond, IEnumerable<LinkObservation> members)
     {
         lines.Append(6, "bond:");
         lines.Append(8, $"members: [{string.Join(", ", members.Select(member => $"{{name: {YamlScalars.Write(member.Name)}}}"))}]");
@@ -123,7 +123,7 @@ internal static class DraftInterfaces
         }
     }
 
-    private static void WriteAddresses(DraftLines lines, int indent, IReadOnlyList<Cidr> addresses, NetworkLink link, bool isMain)
+    private static void WriteAddresses(CommentedYamlBuilder lines, int indent, IReadOnlyList<Cidr> addresses, NetworkLink link, bool isMain)
     {
         var gateways = link
             .Routes.Where(route => isMain && route is { IsDefault: true, Gateway: not null })

@@ -13,7 +13,7 @@ internal static class DraftLedgerLimit
             return validator.Arguments;
         }
 
-        var marks = new MachineMarks([.. nodes.Select(node => node.Observation)], []);
+        var marks = new HardwareIdentifiers([.. nodes.Select(node => node.Observation)], []);
         var request = new ValidatorRequest { Image = validator.Image, Arguments = validator.Arguments };
         var tightest = DraftValidator
             .ChooseNodes(nodes)

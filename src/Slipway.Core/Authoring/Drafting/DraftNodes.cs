@@ -17,7 +17,7 @@ internal static class DraftNodes
     /// <param name="explain">True to write comments that explain the keys; false when adding nodes to an existing file.</param>
     /// <param name="validators">The nodes whose proposed data disks are written as settings instead of comments.</param>
     public static void Write(
-        DraftLines lines,
+        CommentedYamlBuilder lines,
         IReadOnlyList<DraftNode> nodes,
         IReadOnlyDictionary<DraftNode, DraftProfile> profiles,
         IReadOnlyCollection<NodeSpec> others,
@@ -28,7 +28,7 @@ internal static class DraftNodes
     {
         var names = ChooseNames(nodes);
         var networks = DraftNetwork.Choose(nodes, others);
-        var marks = new MachineMarks([.. nodes.Select(node => node.Observation)], others);
+        var marks = new HardwareIdentifiers([.. nodes.Select(node => node.Observation)], others);
         for (var i = 0; i < nodes.Count; i++)
         {
             lines.Append(2, $"- name: {YamlScalars.Write(names[i])}");
@@ -68,7 +68,7 @@ internal static class DraftNodes
         }
     }
 
-    private static void WriteIdentity(DraftLines lines, IReadOnlyList<(string Key, string Value)> marks, bool isFirst)
+    private static void WriteIdentity(CommentedYamlBuilder lines, IReadOnlyList<(string Key, string Value)> marks, bool isFirst)
     {
         Explain(lines, isFirst, "identity");
         if (marks.Count == 0)
@@ -84,7 +84,12 @@ internal static class DraftNodes
         }
     }
 
-    private static void WriteInstall(DraftLines lines, IReadOnlyList<DiskObservation> disks, MachineMarks marks, bool isFirst)
+    private static void WriteInstall(
+        CommentedYamlBuilder lines,
+        IReadOnlyList<DiskObservation> disks,
+        HardwareIdentifiers marks,
+        bool isFirst
+    )
     {
         var chosen = InstallDiskGuess.Choose(disks);
         Explain(lines, isFirst, "install");
@@ -118,7 +123,7 @@ internal static class DraftNodes
         }
     }
 
-    private static void WriteProfile(DraftLines lines, DraftNode node, DraftProfile? proposed)
+    private static void WriteProfile(CommentedYamlBuilder lines, DraftNode node, DraftProfile? proposed)
     {
         if (node.Client is { } client)
         {
@@ -143,7 +148,7 @@ internal static class DraftNodes
     public static LinkObservation? LinkOf(DraftNode node) =>
         MainLink.Choose(node.Observation.Links, node.Address) is { } link && NameFormats.LinkName.IsValid(link.Name) ? link : null;
 
-    private static void WriteFingerprint(DraftLines lines, string? fingerprint, bool isFirst)
+    private static void WriteFingerprint(CommentedYamlBuilder lines, string? fingerprint, bool isFirst)
     {
         if (fingerprint is not null)
         {
@@ -153,7 +158,7 @@ internal static class DraftNodes
     }
 
     /// <summary>Writes a comment that explains a key, for the first node only, to avoid repetition.</summary>
-    private static void Explain(DraftLines lines, bool isFirst, string key)
+    private static void Explain(CommentedYamlBuilder lines, bool isFirst, string key)
     {
         if (isFirst)
         {
@@ -174,14 +179,14 @@ internal static class DraftNodes
         disk.Members.Count > 0 ? $"an array on {string.Join(" and ", disk.Members)}" : disk.Model ?? "model unknown";
 
     /// <summary>Proposes disks for a validator's data, each by its serial number or WWID.</summary>
-    public static List<((string Key, string Value) Mark, string Volume)> ProposeDataDisks(DraftNode node, MachineMarks marks) =>
+    public static List<((string Key, string Value) Mark, string Volume)> ProposeDataDisks(DraftNode node, HardwareIdentifiers marks) =>
         [.. DraftDataDisks.Assign(node.Observation, marks).Select(volume => (marks.Find(volume.Value)!.Value, volume.Key))];
 
     /// <summary>
     /// Writes a worker's proposed data disks. Unless the worker runs the validator, they are commented out, because only the operator knows
     /// their purpose.
     /// </summary>
-    private static void WriteDataDisks(DraftLines lines, DraftNode node, MachineMarks marks, bool isValidator)
+    private static void WriteDataDisks(CommentedYamlBuilder lines, DraftNode node, HardwareIdentifiers marks, bool isValidator)
     {
         if (node.Role != NodeRole.Worker)
         {

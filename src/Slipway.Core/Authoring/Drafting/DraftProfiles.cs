@@ -43,7 +43,7 @@ internal static class DraftProfiles
     }
 
     /// <param name="asComment">True to comment out the profiles, for text that is added to a spec that may already have them.</param>
-    public static void Write(DraftLines lines, IReadOnlyDictionary<DraftNode, DraftProfile> proposed, bool asComment)
+    public static void Write(CommentedYamlBuilder lines, IReadOnlyDictionary<DraftNode, DraftProfile> proposed, bool asComment)
     {
         if (proposed.Count == 0)
         {
@@ -67,7 +67,7 @@ internal static class DraftProfiles
     /// <summary>Writes the key <c>profiles</c>.</summary>
     /// <param name="client">The client to write; null to use the client of each profile's nodes.</param>
     public static void WriteEntries(
-        DraftLines lines,
+        CommentedYamlBuilder lines,
         IReadOnlyDictionary<DraftNode, DraftProfile> proposed,
         ValidatorClient? client,
         bool asComment

@@ -5,7 +5,7 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>Chooses the tunnel, masquerading and load balancer modes from the networks that the machines report.</summary>
 internal static class DraftRouting
 {
-    public static void WriteTunnel(DraftLines lines, IReadOnlyList<DraftNode> nodes)
+    public static void WriteTunnel(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
     {
         lines.Explain(2, "network", "tunnel");
         if (FindRoutedPair(DraftNetwork.Choose(nodes, []).Select(machine => machine.Cluster)) is var (first, other))
@@ -19,7 +19,7 @@ internal static class DraftRouting
         }
     }
 
-    public static void WriteCilium(DraftLines lines, IReadOnlyList<DraftNode> nodes, MasqueradeProfile masquerade)
+    public static void WriteCilium(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes, MasqueradeProfile masquerade)
     {
         var machines = DraftNetwork.Choose(nodes, []);
         var hasTunnel = FindRoutedPair(machines.Select(machine => machine.Cluster)) is not null;

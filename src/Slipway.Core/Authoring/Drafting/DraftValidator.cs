@@ -11,7 +11,7 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
     public static IReadOnlyList<DraftNode> ChooseNodes(IReadOnlyList<DraftNode> nodes) =>
         [.. nodes.Where(node => node.Role == NodeRole.Worker).Take(2)];
 
-    public void Write(DraftLines lines, IReadOnlyList<DraftNode> nodes)
+    public void Write(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
     {
         var chosen = ChooseNodes(nodes);
         var names = DraftNodes.ChooseNames(nodes).Where((_, index) => chosen.Contains(nodes[index]));
@@ -48,7 +48,7 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
         }
     }
 
-    private static void WriteRpcService(DraftLines lines, IReadOnlyList<DraftNode> nodes)
+    private static void WriteRpcService(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
     {
         lines.Comment(
             4,

@@ -62,6 +62,6 @@ internal static class DraftVersions
     public static KnownFailure? FindFailure(ReleaseVersion talos, ReleaseVersion cilium) =>
         Table.FindFailures(talos, cilium).FirstOrDefault(failure => failure.When is null);
 
-    private static KnownLine? FindTestedCilium(ReleaseVersion kubernetes) =>
+    private static KnownMinorVersion? FindTestedCilium(ReleaseVersion kubernetes) =>
         Table.Cilium.Lines.LastOrDefault(line => line.Kubernetes?.Holds(kubernetes) == true);
 }

@@ -27,7 +27,7 @@ internal static class DraftVirtualIp
         return controlPlanes.Count > 0 && controlPlanes.TrueForAll(machine => IsOnLink(machine, address)) ? address : null;
     }
 
-    public static void Write(DraftLines lines, SpecDraft draft)
+    public static void Write(CommentedYamlBuilder lines, SpecDraft draft)
     {
         if (Choose(draft) is { } address)
         {
@@ -37,7 +37,8 @@ internal static class DraftVirtualIp
     }
 
     private static bool Has(DraftNode node, IPAddress address) =>
-        IpText.Canonical(node.Address) == $"{address}" || FreeEndpoint.Addresses(node.Observation).Any(own => own.Address.Equals(address));
+        IpText.Canonical(node.Address) == $"{address}"
+        || UnassignedEndpoint.Addresses(node.Observation).Any(own => own.Address.Equals(address));
 
     private static bool IsOnLink(DraftNetwork machine, IPAddress address) =>
         new[] { machine.Main, machine.Cluster }

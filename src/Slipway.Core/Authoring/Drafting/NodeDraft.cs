@@ -19,7 +19,7 @@ public static class NodeDraft
     /// <summary>Like <see cref="Write"/>, with a profile that depends on the node.</summary>
     internal static string WriteWithProfiles(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, Func<DraftNode, string?> chooseProfile)
     {
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, chooseProfile, explain: false);
         return lines.ToString();
     }
@@ -49,7 +49,7 @@ public static class NodeDraft
     )
     {
         var link = MainLink.Choose(seen.Links, address);
-        var marks = new MachineMarks([seen], [.. spec.Nodes.Where(other => other.Name != node.Name)]);
+        var marks = new HardwareIdentifiers([seen], [.. spec.Nodes.Where(other => other.Name != node.Name)]);
         List<(string, string)> values = [("address", YamlScalars.Write(address)), ("identity", Flow(marks.Identify(seen, address)))];
         if (InstallDiskGuess.Choose(seen.Disks) is { } disk && (marks.Find(disk) ?? SelectByDevice(disk)) is { } mark)
         {

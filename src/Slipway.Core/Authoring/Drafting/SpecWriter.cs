@@ -24,7 +24,7 @@ public static class SpecWriter
     /// </summary>
     public static string Write(SpecDraft draft)
     {
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         lines.Comment(0, $"Created by 'slipway init' from the machines' hardware. {DescribeNextSteps(draft)}");
         if (IsSimulated(draft.Nodes))
         {
@@ -95,13 +95,18 @@ public static class SpecWriter
     /// <summary>Writes only the node entries, for an existing cluster.yaml.</summary>
     public static string WriteNodes(IReadOnlyList<DraftNode> nodes)
     {
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         lines.Comment(0, "Add these entries to the nodes in cluster.yaml. Change any name that another node already has.");
         WriteNodes(lines, nodes, validators: [], isAddition: true);
         return lines.ToString();
     }
 
-    private static void WriteNodes(DraftLines lines, IReadOnlyList<DraftNode> nodes, IReadOnlyList<DraftNode> validators, bool isAddition)
+    private static void WriteNodes(
+        CommentedYamlBuilder lines,
+        IReadOnlyList<DraftNode> nodes,
+        IReadOnlyList<DraftNode> validators,
+        bool isAddition
+    )
     {
         lines.Append(0, "nodes:");
         var profiles = DraftProfiles.Propose(nodes);
@@ -114,7 +119,7 @@ public static class SpecWriter
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);
 
-    private static void WriteEndpoint(DraftLines lines, SpecDraft draft)
+    private static void WriteEndpoint(CommentedYamlBuilder lines, SpecDraft draft)
     {
         lines.Explain(0, "endpoint");
         var controlPlanes = draft.Nodes.Where(node => node.Role == NodeRole.ControlPlane).ToList();
@@ -138,7 +143,7 @@ public static class SpecWriter
         }
     }
 
-    private static void WriteNetwork(DraftLines lines, SpecDraft draft)
+    private static void WriteNetwork(CommentedYamlBuilder lines, SpecDraft draft)
     {
         var (pods, services) = ChooseRanges(draft.Nodes.SelectMany(NetworksOf), draft.Nodes.Count);
         lines.Explain(0, "network");
@@ -194,7 +199,7 @@ public static class SpecWriter
         }
     }
 
-    private static void WritePlatform(DraftLines lines, SpecDraft draft)
+    private static void WritePlatform(CommentedYamlBuilder lines, SpecDraft draft)
     {
         var nodes = draft.Nodes;
         var isProtected = draft.Validator is not null;

@@ -143,7 +143,7 @@ public static class InstallerNames
 
     private static string? Replace(string file, string text, YamlMappingNode map, Place place, InstallerName name)
     {
-        var places = new YamlPlaces(text);
+        var places = new YamlTextPositions(text);
         var entries = map
             .Children.Select(entry => (Key: entry.Key.Text(), Start: places.Index(entry.Key.Start), End: places.End(entry.Value)))
             .ToList();

@@ -39,7 +39,7 @@ public static partial class NodeStanzas
             return null;
         }
 
-        var places = new YamlPlaces(text);
+        var places = new YamlTextPositions(text);
         if (Dash(text, places, nodes.Children[^1]) is not { } dash)
         {
             return null;
@@ -80,7 +80,7 @@ public static partial class NodeStanzas
     /// <param name="value">YAML that fits into one line.</param>
     internal static string? WithClusterKey(string file, string text, string key, string value) =>
         YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] && root.Find(key) is not { Anchor.IsEmpty: false }
-            ? Set(text, new YamlPlaces(text), root, [key], value)
+            ? Set(text, new YamlTextPositions(text), root, [key], value)
             : null;
 
     /// <summary>
@@ -102,7 +102,7 @@ public static partial class NodeStanzas
                 : null;
     }
 
-    private static string? Set(string text, YamlPlaces places, YamlMappingNode map, ReadOnlySpan<string> keys, string value)
+    private static string? Set(string text, YamlTextPositions places, YamlMappingNode map, ReadOnlySpan<string> keys, string value)
     {
         if (map.Children.TryGetValue(new YamlScalarNode(keys[0]), out var old))
         {
@@ -136,11 +136,11 @@ public static partial class NodeStanzas
         return text.Insert(at, $"{separator}{keys[0]}: {value}");
     }
 
-    private static (YamlPlaces Places, YamlMappingNode Node)? Find(string file, string text, string name) =>
+    private static (YamlTextPositions Places, YamlMappingNode Node)? Find(string file, string text, string name) =>
         Nodes(file, text) is { } nodes
         && nodes.Style != SequenceStyle.Flow
         && nodes.Children.OfType<YamlMappingNode>().FirstOrDefault(node => node.Find("name").Text() == name) is { } found
-            ? (new YamlPlaces(text), found)
+            ? (new YamlTextPositions(text), found)
             : null;
 
     /// <summary>Finds the lines of a node's entry, with the comments at its end.</summary>
@@ -168,7 +168,7 @@ public static partial class NodeStanzas
     /// Returns the index of the dash before a list item; null if anything but whitespace precedes the dash on its line or separates it from
     /// the item.
     /// </summary>
-    private static int? Dash(string text, YamlPlaces places, YamlNode item)
+    private static int? Dash(string text, YamlTextPositions places, YamlNode item)
     {
         var at = places.Index(item.Start) - 1;
         while (at >= 0 && char.IsWhiteSpace(text[at]))

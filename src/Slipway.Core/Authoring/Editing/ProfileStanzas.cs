@@ -21,7 +21,7 @@ internal static class ProfileStanzas
             return null;
         }
 
-        var places = new YamlPlaces(text);
+        var places = new YamlTextPositions(text);
         var entries = stanza.TrimEnd('\n').Split('\n').Skip(1);
         switch (root.Find(Key))
         {

@@ -53,7 +53,7 @@ internal static class ChoiceRules
 
         var draft = new ImportDraft(cluster, choices).Draft;
         var workers = cluster.Nodes.Where((_, index) => draft.Nodes[index].Client is not null);
-        return DraftGaps.Find(draft).Concat(workers.Where(IgnoresImageArguments).Select(ReportGrub));
+        return DraftBlockers.Find(draft).Concat(workers.Where(IgnoresImageArguments).Select(ReportGrub));
     }
 
     /// <summary>

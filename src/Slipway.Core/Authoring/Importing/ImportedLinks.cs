@@ -107,7 +107,9 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
 
     private bool IsOfKubelet(NetworkLink link) =>
         link
-            .Addresses.Concat(FreeEndpoint.Addresses(node.Seen with { Links = [.. node.Seen.Links.Where(seen => seen.Name == link.Name)] }))
+            .Addresses.Concat(
+                UnassignedEndpoint.Addresses(node.Seen with { Links = [.. node.Seen.Links.Where(seen => seen.Name == link.Name)] })
+            )
             .Any(own =>
                 node.Network.Settings.KubeletSubnets.Any(text =>
                     NetworkSettings.ParseRange(text) is { Prefix: > 0 } subnet && subnet.Contains(own.Address)

@@ -16,10 +16,10 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
     /// <summary>Talos' config generator adds this label to control planes.</summary>
     private const string ExcludeFromLoadBalancers = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-    private readonly IdentityMarks _marks = new(cluster.Nodes.Select(node => new[] { node.Seen.Uuid }));
+    private readonly UniqueIdentifiers _marks = new(cluster.Nodes.Select(node => new[] { node.Seen.Uuid }));
 
     /// <summary>Virtual disks often have the same serial number in every machine.</summary>
-    private readonly IdentityMarks _disks = new(
+    private readonly UniqueIdentifiers _disks = new(
         cluster.Nodes.Select(node => node.Seen.Disks.SelectMany(disk => new[] { disk.Serial, disk.Wwid }))
     );
 

@@ -111,12 +111,12 @@ internal sealed class LivePolicies
             var rules = Rules(policy, "ingress").Select(rule => (Rule: rule, Ports: Ranges(rule).Select(Format).ToList())).ToList();
             var ports = rules.SelectMany(rule => rule.Ports).Distinct().ToList();
             var sources = rules.Where(rule => rule.Ports.Intersect(ports.Take(1)).Any()).SelectMany(rule => Sources(rule.Rule));
-            var isPreset = ports.ToHashSet().SetEquals(Opening.Resolve(name, new OpeningSpec()).Select(opening => opening.Text));
+            var isPreset = ports.ToHashSet().SetEquals(PortOpening.Resolve(name, new OpeningSpec()).Select(opening => opening.Text));
             yield return (name, Tree.Map(("ports", isPreset ? null : Tree.Texts(ports)), ("from", Tree.Texts(sources))));
         }
 
         static string Format((string Protocol, PortRange Ports) range) =>
-            range.Protocol == "GRE" ? Opening.Gre : $"{range.Ports.Text}/{range.Protocol.ToLowerInvariant()}";
+            range.Protocol == "GRE" ? PortOpening.Gre : $"{range.Ports.Text}/{range.Protocol.ToLowerInvariant()}";
 
         static IEnumerable<string> Sources(JsonObject rule) =>
             Texts(rule["fromCIDR"])

@@ -40,7 +40,7 @@ internal sealed record CpuPlacement(CpuSet Allowed, int Requested, CpuSet Exclus
 
     /// <summary>Reads the validator's entry in <see cref="KubeletState"/>: empty when it has none, null for a damaged file.</summary>
     public static CpuSet? ReadExclusive(string state, PodView pod) =>
-        JsonAnswer.Read(state, all =>
+        LenientJson.Read(state, all =>
             CpuSet.TryParse(all["entries"][pod.Uid][ValidatorObjects.Container].Text ?? "", out var cpus) ? cpus : CpuSet.Empty
         );
 }

@@ -22,10 +22,10 @@ public static class CriteriaList
         [.. s_areas.SelectMany(area => area.Criteria.Select(criterion => criterion.Evaluate(area.Area, answers)))];
 
     /// <summary>Evaluates the criteria for the end of a run, each with the effect of its failure on the run.</summary>
-    internal static IEnumerable<(EvidenceLine Line, Weight Weight)> Weigh(ClusterAnswers answers) =>
+    internal static IEnumerable<(EvidenceLine Line, FailureImpact Weight)> Weigh(ClusterAnswers answers) =>
         from area in s_areas
         from criterion in area.Criteria
         let weight = criterion.AfterRun(answers)
-        where weight != Weight.JudgedApart
+        where weight != FailureImpact.JudgedApart
         select (criterion.Evaluate(area.Area, answers), weight);
 }

@@ -6,7 +6,7 @@ namespace Slipway.Core.Evidence;
 internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, IEnumerable<Proof>> Judge)
 {
     /// <summary>Decides how a failure of this criterion at the end of a run affects the run.</summary>
-    public Func<ClusterAnswers, Weight> AfterRun { get; init; } = _ => Weight.Binds;
+    public Func<ClusterAnswers, FailureImpact> AfterRun { get; init; } = _ => FailureImpact.Binds;
 
     /// <summary>True if the criterion only reads settings, so that its best result is "configured".</summary>
     public bool ReadsSettings { get; init; }
@@ -32,7 +32,7 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
 }
 
 /// <summary>How a failed criterion affects a run.</summary>
-internal enum Weight
+internal enum FailureImpact
 {
     /// <summary>The run fails.</summary>
     Binds,

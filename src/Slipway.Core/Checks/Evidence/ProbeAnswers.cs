@@ -59,7 +59,7 @@ public sealed record ProbeAnswers
     internal IReadOnlyList<RpcServiceCall> RpcServices { get; init; } = [];
 
     /// <summary>One trace for each node on which a policy was expected to deny a connection.</summary>
-    internal IReadOnlyList<RefusalTrace> Traces { get; init; } = [];
+    internal IReadOnlyList<DeniedFlowTrace> Traces { get; init; } = [];
 
     /// <summary>Creates the results for when no probe pod could be placed. The first result carries the reason.</summary>
     public static ProbeAnswers Failed(string problem)
@@ -96,7 +96,7 @@ internal sealed record RpcTrial(
 );
 
 /// <summary>A connection that a node's policies were expected to deny, as it appears in Hubble and in the flow log.</summary>
-internal sealed record RefusalTrace(string Node, Answer<Flow> Shown, Answer<Flow> Kept)
+internal sealed record DeniedFlowTrace(string Node, Answer<Flow> Shown, Answer<Flow> Kept)
 {
     public bool IsAllowed => Shown.Value?.Verdict == FlowVerdict.Forwarded;
 }

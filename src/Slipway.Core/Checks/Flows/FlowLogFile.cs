@@ -46,7 +46,7 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
     public static FlowLogPage? Read(string text)
     {
         var last = text.AsSpan().TrimEnd().LastIndexOf('\n') + 1;
-        var end = JsonAnswer.Read(text[last..], line =>
+        var end = LenientJson.Read(text[last..], line =>
             ReadTime(line["flow_log"]["now"]) is { } now ? new FlowLogEnd(now, ReadTime(line["flow_log"]["oldest"])) : null
         );
         var log = FlowReader.Read(end is null ? text : text[..last]);
@@ -73,7 +73,7 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
     /// </summary>
     public IReadOnlyList<string> AskAbout(IPAddress address, TimeSpan back) => [.. Ask(back, null), $"\"{address}\""];
 
-    private static DateTimeOffset? ReadTime(JsonAnswer time) =>
+    private static DateTimeOffset? ReadTime(LenientJson time) =>
         DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out var read) ? read : null;
 }
 

@@ -10,7 +10,13 @@ namespace Slipway.Core.Refusals;
 /// </summary>
 internal static class EndpointRefusals
 {
-    public static ChangeRefusal? Find(DesiredState desired, ObservedState observed, NodeSpec node, RunningTrust before, RunningTrust after)
+    public static ChangeRefusal? Find(
+        DesiredState desired,
+        ObservedState observed,
+        NodeSpec node,
+        ConfigCredentials before,
+        ConfigCredentials after
+    )
     {
         if (
             before.Endpoint is not { } old
@@ -59,7 +65,7 @@ internal static class EndpointRefusals
     /// </summary>
     public static IEnumerable<ChangeRefusal> FindUnraised(DesiredState desired, ObservedState observed)
     {
-        if (FreeEndpoint.Find(desired, observed) is not { } free)
+        if (UnassignedEndpoint.Find(desired, observed) is not { } free)
         {
             yield break;
         }
@@ -115,7 +121,7 @@ internal static class EndpointRefusals
             yield break;
         }
 
-        if (silence.Kind != SilenceKind.Refused && FreeEndpoint.Find(desired, observed) is { } free)
+        if (silence.Kind != SilenceKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
         {
             if (!FindUnraised(desired, observed).Any())
             {
@@ -132,8 +138,8 @@ internal static class EndpointRefusals
         ClusterSpec spec,
         ObservedState observed,
         NodeSpec node,
-        RunningTrust before,
-        RunningTrust after
+        ConfigCredentials before,
+        ConfigCredentials after
     )
     {
         // A cluster without a ready node has nothing that depends on the old address.
@@ -184,9 +190,9 @@ internal static class EndpointRefusals
         );
     }
 
-    private static bool IsVacant(FreeEndpoint free, ObservedState observed) =>
+    private static bool IsVacant(UnassignedEndpoint free, ObservedState observed) =>
         free.IsOnLink && observed.Cluster.EndpointSilence is { Kind: SilenceKind.Vacant };
 
-    private static bool Raises(NodeObservation? seen, FreeEndpoint free) =>
+    private static bool Raises(NodeObservation? seen, UnassignedEndpoint free) =>
         seen?.Config is { } config && NodeNetworkReader.ReadVirtualIps(config.Reveal()).Contains(free.Address);
 }

@@ -16,7 +16,12 @@ internal static class TaintRefusals
         select refusal;
 
     /// <param name="seen">The Kubernetes Node; null if it has not registered yet, and so has no pod.</param>
-    private static IEnumerable<ChangeRefusal> Find(NodeSpec node, SetView set, IReadOnlyList<NodeTaint> wanted, KubernetesNode? seen)
+    private static IEnumerable<ChangeRefusal> Find(
+        NodeSpec node,
+        StatefulSetView set,
+        IReadOnlyList<NodeTaint> wanted,
+        KubernetesNode? seen
+    )
     {
         foreach (var taint in wanted.Except(seen?.Taints ?? []).Where(taint => taint.IsBinding))
         {

@@ -21,8 +21,8 @@ internal static class TrustRefusals
         DesiredState desired,
         ObservedState observed,
         NodeSpec node,
-        RunningTrust before,
-        RunningTrust after
+        ConfigCredentials before,
+        ConfigCredentials after
     )
     {
         if (before.EncryptionKeys.Except(after.EncryptionKeys).Any())
@@ -80,19 +80,19 @@ internal static class TrustRefusals
         ChangeRefusal Key(string message, string hint) => OtherKey(node, message, hint);
 
         // Once a rotation has reached all control planes, a worker that already accepts the new CA may drop the old CA.
-        bool FinishesRotation(Func<RunningTrust, IReadOnlyList<string>> cas) =>
+        bool FinishesRotation(Func<ConfigCredentials, IReadOnlyList<string>> cas) =>
             !issues
             && cas(before).Contains(cas(after)[0])
             && desired.Spec.ControlPlanes.All(plane => FindIssuingCa(plane, cas) == cas(after)[0]);
 
-        string? FindIssuingCa(NodeSpec controlPlane, Func<RunningTrust, IReadOnlyList<string>> cas)
+        string? FindIssuingCa(NodeSpec controlPlane, Func<ConfigCredentials, IReadOnlyList<string>> cas)
         {
             if (observed.Nodes.GetValueOrDefault(controlPlane.Name)?.Config is not { } live)
             {
                 return null;
             }
 
-            return cas(RunningTrust.Read(live, desired.Spec.TalosOf(controlPlane))) is [var issuing, ..] ? issuing : null;
+            return cas(ConfigCredentials.Read(live, desired.Spec.TalosOf(controlPlane))) is [var issuing, ..] ? issuing : null;
         }
     }
 
@@ -125,7 +125,7 @@ internal static class TrustRefusals
     }
 
     /// <summary>True if a previous config has a CA that the node has since dropped or no longer issues with.</summary>
-    public static bool BringsCaBack(RunningTrust live, RunningTrust former)
+    public static bool BringsCaBack(ConfigCredentials live, ConfigCredentials former)
     {
         return Differs(live.TalosCas, former.TalosCas) || Differs(live.KubernetesCas, former.KubernetesCas);
 

@@ -141,9 +141,9 @@ internal static class ValidatorRefusals
     {
         private ValidatorSpec Validator => set.Validator;
 
-        private SetView Deployed => member.Set;
+        private StatefulSetView Deployed => member.Set;
 
-        private SetView Wanted => set.Wanted;
+        private StatefulSetView Wanted => set.Wanted;
 
         private string RetireCommand =>
             Deployed.Pair is { } pair

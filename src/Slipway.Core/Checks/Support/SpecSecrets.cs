@@ -22,7 +22,7 @@ internal sealed class SpecSecrets
             var resolved = MergeKeys.Resolve("", root, ignored);
             if (isVariableFile)
             {
-                MaskFields(resolved, ShownField.Untyped);
+                MaskFields(resolved, FieldRedactionRule.Untyped);
             }
             else
             {
@@ -49,12 +49,12 @@ internal sealed class SpecSecrets
 
         foreach (var patch in Select(root, "patches.*.*", "nodes.*.patches.*").OfType<YamlMappingNode>())
         {
-            MaskFields(patch, ShownField.Document(patch.Find("kind").Text() ?? ConfigDocument.LegacyKind));
+            MaskFields(patch, FieldRedactionRule.Document(patch.Find("kind").Text() ?? ConfigDocument.LegacyKind));
         }
 
         foreach (var values in Select(root, "cilium.values", "variables", "nodes.*.variables"))
         {
-            MaskFields(values, ShownField.Untyped);
+            MaskFields(values, FieldRedactionRule.Untyped);
         }
 
         foreach (var argument in Select(root, "profiles.*.kernelArgs.*", "nodes.*.talos.kernelArgs.*").OfType<YamlScalarNode>())
@@ -68,7 +68,7 @@ internal sealed class SpecSecrets
         }
     }
 
-    private void MaskFields(YamlNode node, ShownField field)
+    private void MaskFields(YamlNode node, FieldRedactionRule field)
     {
         foreach (var (value, shown) in field.Masked(node))
         {

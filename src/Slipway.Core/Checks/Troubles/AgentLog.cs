@@ -27,7 +27,7 @@ public sealed partial class AgentLog
         var line = text.AsSpan(0, Math.Min(text.Length, LongestLine));
         var about = About(line);
         _lines++;
-        foreach (var trouble in LogTroubles.All)
+        foreach (var trouble in KnownLogErrors.All)
         {
             // A log can mention thousands of policies, so look up only the findings for this line's subject.
             if (trouble.Solved is { } solved && _found.ContainsKey((trouble.Id, about)) && solved.IsMatch(line))
@@ -36,7 +36,7 @@ public sealed partial class AgentLog
             }
         }
 
-        foreach (var trouble in LogTroubles.All)
+        foreach (var trouble in KnownLogErrors.All)
         {
             if (trouble.Pattern.IsMatch(line))
             {
@@ -51,7 +51,7 @@ public sealed partial class AgentLog
     {
         var trouble = finding.Trouble;
         var about = finding.About.Length > 0 ? finding.About : null;
-        var outcome = LogTroubles.Survived.IsMatch(finding.Line) ? Outcome.Warning : Outcome.Failed;
+        var outcome = KnownLogErrors.Survived.IsMatch(finding.Line) ? Outcome.Warning : Outcome.Failed;
         var verdict = Verdict.PassIf(false, "no failure in the agent's log", Quote(finding.Line), trouble.Fix, about, outcome);
         return CheckLine.From($"cilium.{trouble.Id}", trouble.Cause, verdict);
     }
@@ -86,5 +86,5 @@ public sealed partial class AgentLog
     private static partial Regex Message();
 
     /// <param name="First">The number of the first line that reports the failure.</param>
-    private sealed record Finding(LogTrouble Trouble, string Line, string About, long First);
+    private sealed record Finding(KnownLogError Trouble, string Line, string About, long First);
 }

@@ -59,13 +59,13 @@ internal static class UpgradePath
         return Step(kubernetes, next, fitsTalos && fitsCilium);
     }
 
-    private static KnownLine CurrentMinor(UsedVersion used) => used.Product.FindNearest(used.Version);
+    private static KnownMinorVersion CurrentMinor(UsedVersion used) => used.Product.FindNearest(used.Version);
 
-    private static KnownLine? NextMinor(UsedVersion used) =>
+    private static KnownMinorVersion? NextMinor(UsedVersion used) =>
         used.Product.Lines.FirstOrDefault(known => known.Line > CurrentMinor(used).Line);
 
     private static UpgradeStep? Patch(UsedVersion used) => Step(used, CurrentMinor(used), fits: true);
 
-    private static UpgradeStep? Step(UsedVersion used, KnownLine? line, bool fits) =>
+    private static UpgradeStep? Step(UsedVersion used, KnownMinorVersion? line, bool fits) =>
         fits && line?.Newest is { } newest && newest > used.Version ? new UpgradeStep(used.Key, newest) : null;
 }

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Timing;
 
 /// <summary>
-/// A point in time on the monotonic clock, taken at creation. To evaluate the response to a query, use <see cref="Asked"/>.
+/// A point in time on the monotonic clock, taken at creation. To evaluate the response to a query, use <see cref="RequestTime"/>.
 /// </summary>
 internal sealed class Moment(TimeProvider time)
 {

@@ -2,11 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Core.Timing;
 
-/// <summary>Runs a query once, or repeats it until a time limit, following the timing rule of <see cref="Asked"/>.</summary>
+/// <summary>Runs a query once, or repeats it until a time limit, following the timing rule of <see cref="RequestTime"/>.</summary>
 internal static class Polling
 {
-    public static Task<(T Answer, Asked Asked)> AskAsync<T>(this TimeProvider time, Func<Task<T>> question) =>
-        Asked.AskAsync(time, question);
+    public static Task<(T Answer, RequestTime Asked)> AskAsync<T>(this TimeProvider time, Func<Task<T>> question) =>
+        RequestTime.AskAsync(time, question);
 
     /// <summary>Yields once for each attempt. The last attempt is the first one that starts after the limit.</summary>
     /// <param name="pause">Waits between two attempts.</param>

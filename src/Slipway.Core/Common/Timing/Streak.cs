@@ -1,6 +1,6 @@
 namespace Slipway.Core.Timing;
 
-/// <summary>Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="Asked"/>.</summary>
+/// <summary>Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="RequestTime"/>.</summary>
 internal sealed class Streak(TimeSpan needed)
 {
     private Moment? _firstArrival;
@@ -10,7 +10,7 @@ internal sealed class Streak(TimeSpan needed)
 
     /// <summary>Records a response that has just arrived, and returns true if the state has held long enough.</summary>
     /// <param name="isSeen">False breaks the streak.</param>
-    public bool HasHeld(Asked asked, bool isSeen = true)
+    public bool HasHeld(RequestTime asked, bool isSeen = true)
     {
         var first = _firstArrival = isSeen ? _firstArrival ?? new(asked.Time) : null;
         return first is not null && asked.IsAfter(first, needed);
@@ -20,7 +20,7 @@ internal sealed class Streak(TimeSpan needed)
     /// Records a response that has just arrived, and returns true if its state has been unchanged long enough. A different state starts a
     /// new streak.
     /// </summary>
-    public bool HasStayed(Asked asked, object state)
+    public bool HasStayed(RequestTime asked, object state)
     {
         if (!state.Equals(_state))
         {

@@ -30,7 +30,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
         NodeSpec node,
         string expected,
         TimeSpan timeout,
-        Func<NodeObservation, Asked, bool> arrived,
+        Func<NodeObservation, RequestTime, bool> arrived,
         CancellationToken cancellationToken,
         string? silence = null
     )

@@ -289,7 +289,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     {
         var isConfirmed = BlankMachineCheck.Find(spec, [node], observed).Count == 0;
         var (state, cause, step) = DiagnoseBlank(fixes, isConfirmed);
-        return Create(node, state, cause, NewCluster.FindStep(spec, observed) ?? step) with { IsInstallable = isConfirmed };
+        return Create(node, state, cause, BlankClusterAdvice.FindStep(spec, observed) ?? step) with { IsInstallable = isConfirmed };
     }
 
     /// <summary>Decides whether a machine in maintenance mode was wiped or is new, and what to do about it.</summary>
@@ -320,7 +320,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var notInstalled = $"{node.Name} is not installed: its machine is in maintenance mode";
         if (EtcdBootstrap.HasHappened(spec, observed) != true)
         {
-            return (NodeState.New, notInstalled, NewCluster.Install(spec, observed, AdvisedCommand.Up));
+            return (NodeState.New, notInstalled, BlankClusterAdvice.Install(spec, observed, AdvisedCommand.Up));
         }
 
         return (NodeState.New, notInstalled, fixes.Install(isConfirmed));
@@ -342,7 +342,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 node,
                 NodeState.Dead,
                 cause,
-                LeasedMachine.AddStep(fixes.BringBack($"start {node.Name}"), fixes.Spec, node, seen)
+                MaintenanceAddressCheck.AddStep(fixes.BringBack($"start {node.Name}"), fixes.Spec, node, seen)
             );
         }
 
@@ -352,7 +352,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             node,
             NodeState.Unknown,
             $"{node.Name} does not respond at {node.Address}{sinceUpgrade}",
-            LockOut.AddChecks(step, fixes.Spec, observed)
+            LockoutAdvice.AddChecks(step, fixes.Spec, observed)
         );
     }
 
@@ -367,7 +367,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
         var isHistoryKnown = hasCluster || observed.Local.IsDayZero;
         var step = isHistoryKnown ? fixes.BringBack($"check the console and the network of {node.Name}") : fixes.SuggestWithoutHistory();
-        return LeasedMachine.AddStep(step, spec, node, seen);
+        return MaintenanceAddressCheck.AddStep(step, spec, node, seen);
     }
 
     private static NodeCondition ForElsewhere(

@@ -98,8 +98,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return SwapAddresses(owner);
         }
 
-        return LeasedMachine.HasStaticAddress(Spec, Node)
-            ? LeasedMachine.SuggestReinstall(Node, address)
+        return MaintenanceAddressCheck.HasStaticAddress(Spec, Node)
+            ? MaintenanceAddressCheck.SuggestReinstall(Node, address)
             : new("if it shall stay there, change only its address with", Follow(address));
     }
 

@@ -104,7 +104,7 @@ internal static class SkippedNodes
                 "run the same command again: a worker that received its config in an earlier run is unreachable until a control plane "
                     + "runs. If it stays unreachable, check the machine's console and the network"
             );
-            return LeasedMachine.AddStep(retry, desired.Spec, node, observed.Nodes[node.Name]);
+            return MaintenanceAddressCheck.AddStep(retry, desired.Spec, node, observed.Nodes[node.Name]);
         }
 
         NextStep SuggestFix(NodeCondition condition) =>

@@ -113,7 +113,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         journal.Keep(JournalReader.UnlockedMark, "");
         var run = CreateContext(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
         // The daemon is notified concurrently, so that the change is not delayed.
-        var daemonHold = DaemonNotice.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
+        var daemonHold = DaemonHoldRecorder.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
         try
         {
             return await change(run);

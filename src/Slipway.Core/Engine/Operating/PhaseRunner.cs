@@ -66,7 +66,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             FormerFiles.Continue(run);
         }
 
-        var daemon = DaemonNotice.For(run, phases);
+        var daemon = DaemonHoldRecorder.For(run, phases);
         var history = phases.IsUp || phases.Work?.AppliesSpec == true ? SpecHistoryStore.For(run) : null;
         var appliesAll = phases.IsUp && (run.Desired.Scope is null || run.Options.Supervisor is not null);
         run.Effects.BeforeEach = async () =>

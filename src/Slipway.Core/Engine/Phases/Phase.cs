@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Executes one phase of <see cref="DayZero"/>. The default implementations observe, apply and verify nothing.</summary>
+/// <summary>Executes one phase of <see cref="UpPhases"/>. The default implementations observe, apply and verify nothing.</summary>
 internal abstract class Phase
 {
     /// <summary>The reader of the phase's Kubernetes objects. It is used by runs and by 'plan', 'status' and 'serve'.</summary>

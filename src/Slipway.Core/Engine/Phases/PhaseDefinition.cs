@@ -1,7 +1,7 @@
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// An entry in the phase list of <see cref="DayZero"/>. Its actions are planned by a pure function, so that the plan shown to an operator
+/// An entry in the phase list of <see cref="UpPhases"/>. Its actions are planned by a pure function, so that the plan shown to an operator
 /// and the executed plan cannot differ.
 /// </summary>
 /// <param name="Id">One of <see cref="PhaseIds"/>. It appears in plans, journals and events.</param>

@@ -24,7 +24,7 @@ public sealed class RunPhases
     }
 
     /// <summary>The description of the run that is recorded for the daemon; null to record nothing.</summary>
-    internal OperatorWork? Work { get; init; }
+    internal OperatorRunInfo? Work { get; init; }
 
     /// <summary>Plans again after the last phase, for the warnings of the report.</summary>
     internal Func<DesiredState, ObservedState, Plan>? Remaining { get; init; }

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Planning;
 
-/// <summary>The IDs of the phases. <see cref="DayZero"/> defines which phases a run has, and their order.</summary>
+/// <summary>The IDs of the phases. <see cref="UpPhases"/> defines which phases a run has, and their order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PhaseIds
 {

@@ -71,7 +71,7 @@ public static class UnknownParts
             {
                 yield return new UnknownPart(
                     node.Name,
-                    $"{LeasedMachine.AddStep(seen?.Failure?.Message ?? NoAnswer, desired.Spec, node, seen)}"
+                    $"{MaintenanceAddressCheck.AddStep(seen?.Failure?.Message ?? NoAnswer, desired.Spec, node, seen)}"
                 );
             }
             else if (seen is { Mode: NodeMode.Configured, Config: null })

@@ -13,12 +13,12 @@ public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string
     /// <summary>True for a copy of etcd's database: the file does not end with its checksum.</summary>
     internal bool IsCopy { get; init; }
 
-    /// <inheritdoc cref="SnapshotMarks.Newest"/>
+    /// <inheritdoc cref="SnapshotScanner.Newest"/>
     internal DateTimeOffset? Newest { get; init; }
 
     /// <summary>True if the snapshot belongs to the cluster with this Kubernetes CA; null if the snapshot contains no CA.</summary>
     public bool? IsOf(string caPem) =>
-        Authorities.Count == 0 ? null : Authorities.Any(pem => pem.Contains(SnapshotMarks.Normalize(caPem), StringComparison.Ordinal));
+        Authorities.Count == 0 ? null : Authorities.Any(pem => pem.Contains(SnapshotScanner.Normalize(caPem), StringComparison.Ordinal));
 }
 
 /// <summary>
@@ -26,7 +26,7 @@ public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string
 /// renews its Lease every 10 seconds. Both are found by searching the pages for their keys, because bbolt stores a value contiguously after
 /// its key.
 /// </summary>
-internal sealed partial class SnapshotMarks
+internal sealed partial class SnapshotScanner
 {
     /// <summary>
     /// The number of bytes by which consecutive reads overlap. It exceeds the size of a searched key and its value, so an entry that one

@@ -63,7 +63,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         {
             await slots.WaitAsync(cancellationToken);
             Verdict verdict;
-            Asked asked;
+            RequestTime asked;
             try
             {
                 (verdict, asked) = await time.AskAsync(() => CheckAsync(condition, cancellationToken));

@@ -12,7 +12,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
 {
     private const int MaxNamed = 4;
 
-    private readonly ConcurrentDictionary<(string Phase, string Node), SideQuestion<IReadOnlyList<ServiceObservation>>> _questions = [];
+    private readonly ConcurrentDictionary<(string Phase, string Node), BackgroundQuery<IReadOnlyList<ServiceObservation>>> _questions = [];
     private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _warned = [];
 
     /// <summary>Call this at each poll of a wait. Warns once per phase about each service that exits or cannot start.</summary>
@@ -122,9 +122,9 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         name is null ? desired.ActiveControlPlanes : desired.ActiveNodes.Where(node => node.Name == name);
 
     /// <summary>Returns the periodic query of the node's services. The first query is delayed, because most waits end quickly.</summary>
-    private SideQuestion<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>
+    private BackgroundQuery<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>
         _questions.GetOrAdd((log.Phase, node.Name), _ =>
-            new(async token => await FindAsync(node, token), clock.Time, SideQuestion.Interval)
+            new(async token => await FindAsync(node, token), clock.Time, BackgroundQuery.Interval)
         );
 
     private async Task<IReadOnlyList<ServiceObservation>> FindAsync(NodeSpec node, CancellationToken cancellationToken)

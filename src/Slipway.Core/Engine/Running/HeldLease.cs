@@ -14,11 +14,11 @@ internal sealed class HeldLease : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Task _renewal;
 
-    private volatile Validity _validity;
+    private volatile LeaseValidity _validity;
 
     private string? _successor;
 
-    private HeldLease(ILeases lease, string me, TimeSpan duration, TimeProvider time, Validity validity)
+    private HeldLease(ILeases lease, string me, TimeSpan duration, TimeProvider time, LeaseValidity validity)
     {
         _lease = lease;
         _me = me;
@@ -43,7 +43,7 @@ internal sealed class HeldLease : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var validity = new Validity(time, duration);
+        var validity = new LeaseValidity(time, duration);
         return await lease.TryHoldAsync(seen, me, duration, cancellationToken) ? new(lease, me, duration, time, validity) : null;
     }
 
@@ -126,7 +126,7 @@ internal sealed class HeldLease : IAsyncDisposable
         try
         {
             var wasOfFormerData = IsOfFormerData;
-            var validity = new Validity(_time, _duration);
+            var validity = new LeaseValidity(_time, _duration);
             var seen = await _lease.LeaseAsync(cancellationToken);
             if (wasOfFormerData && !IsOfFormerData)
             {

@@ -14,7 +14,7 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
 
     public Backoff StartBackoff() => new(time, options);
 
-    public Task<(T Answer, Asked Asked)> AskAsync<T>(Func<Task<T>> question) => time.AskAsync(question);
+    public Task<(T Answer, RequestTime Asked)> AskAsync<T>(Func<Task<T>> question) => time.AskAsync(question);
 
     /// <summary>Returns a <see cref="Polling"/> loop that uses the run's backoff.</summary>
     public IAsyncEnumerable<bool> AttemptsAsync(TimeSpan limit, CancellationToken cancellationToken) =>

@@ -9,7 +9,7 @@ namespace Slipway.Core.Daemon;
 /// <summary>The inputs of a <see cref="RepairChoice"/> that exist only in the daemon's memory.</summary>
 /// <param name="Hold">Returns why another daemon must perform an action. Called only for actions that all other rules allow.</param>
 /// <param name="CanHandOver">False if no other daemon would perform those actions.</param>
-internal sealed record DaemonProcess(PartsInForce InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
+internal sealed record DaemonProcess(AppliedPartsTracker InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
 
 /// <summary>
 /// Splits the plan of 'up' into the actions that the daemon performs now and those that it holds. A repair restores the last applied spec,
@@ -263,7 +263,7 @@ internal sealed class RepairChoice
         _observed.Nodes[node.Name] is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }
         && _observed.Cluster.NodeFor(node) is { Ready: true };
 
-    private DesiredState Narrow(PartsInForce inForce)
+    private DesiredState Narrow(AppliedPartsTracker inForce)
     {
         var configs = _spec.Configs.ToDictionary();
         foreach (var node in _spec.Spec.Nodes.Where(node => _held.Exists(held => held.Action.Node == node.Name)))

@@ -105,7 +105,7 @@ internal static class ReplacementRefusals
     {
         if (seen.Mode == NodeMode.Configured)
         {
-            return LeasedMachine.SuggestReinstall(node, address);
+            return MaintenanceAddressCheck.SuggestReinstall(node, address);
         }
 
         return NextStep.Do(

@@ -22,7 +22,10 @@ internal static class RestoreWarnings
 
         var warnings = ForSource(request, facts.Health, desired).ToList();
         warnings.AddRange(facts.MembersWithData.Select(member => facts.LastRestore?.FindDataWarning(member)).OfType<string>());
-        if (facts.Absent.DeadControlPlanes.Any() && RestoreOrigin.FindWarning(facts.StartNode, facts.Health, facts.Observed) is { } warning)
+        if (
+            facts.Absent.DeadControlPlanes.Any()
+            && RestoreNodeSelector.FindWarning(facts.StartNode, facts.Health, facts.Observed) is { } warning
+        )
         {
             warnings.Add(warning);
         }

@@ -44,7 +44,7 @@ internal static class RollbackRefusals
         }
 
         var talos = now.Spec.TalosOf(node);
-        return TrustRefusals.BringsCaBack(RunningTrust.Read(running, talos), RunningTrust.Read(config, talos));
+        return TrustRefusals.BringsCaBack(ConfigCredentials.Read(running, talos), ConfigCredentials.Read(config, talos));
     }
 
     /// <summary>Finds the refusals that would hold even if the rollback kept the present state.</summary>

@@ -57,7 +57,7 @@ public static class Planner
     {
         var trusted = WrongMachines.Exclude(desired, observed);
         var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, trusted.Cluster).Distinct().ToList() : [];
-        List<PlannedAction> actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, trusted))];
+        List<PlannedAction> actions = [.. UpPhases.Phases.SelectMany(phase => phase.Plan(desired, trusted))];
         List<PlanWarning> conditionWarnings =
         [
             .. SkippedNodes.Warnings(desired, trusted),
@@ -75,7 +75,7 @@ public static class Planner
         {
             // Deferred changes are still pending, so they stay in the plan. The deferred nodes must open their firewalls to the others.
             var narrowed = desired with { Deferral = deferral };
-            actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, trusted))];
+            actions = [.. UpPhases.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, trusted))];
             warnings.Add(DeferralRule.Warning(deferral, actions));
         }
 

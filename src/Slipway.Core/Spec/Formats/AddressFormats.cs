@@ -128,7 +128,7 @@ internal static class AddressFormats
             return $"add the prefix length, such as {address}/{prefix}";
         }
 
-        if (Misspellings.FindNetwork(text) is { } meant)
+        if (LenientValueParser.FindNetwork(text) is { } meant)
         {
             return $"write {meant}";
         }
@@ -138,7 +138,7 @@ internal static class AddressFormats
 
     private static string? MacHint(string text)
     {
-        var mac = Misspellings.FindMac(text);
+        var mac = LenientValueParser.FindMac(text);
         return Mac.IsValid(mac) ? $"write '{mac}'" : null;
     }
 
@@ -147,7 +147,7 @@ internal static class AddressFormats
     {
         if (!IpText.TryParse(text, out var address))
         {
-            return Misspellings.FindNetwork(text) is { } meant ? $"write {meant.Network}" : null;
+            return LenientValueParser.FindNetwork(text) is { } meant ? $"write {meant.Network}" : null;
         }
 
         if (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))

@@ -237,7 +237,7 @@ internal static class MiscFormats
         {
             Accepts = text => TryPorts(text, out _),
             Hint = text =>
-                Misspellings.FindPorts(text) is not { } ports ? null
+                LenientValueParser.FindPorts(text) is not { } ports ? null
                 : ports.First > ports.Last ? $"write the lower port first: {ports.Last}-{ports.First}"
                 : $"write {ports.Text}",
             ListHint = ends => ends is [var first, var last] && TryPorts($"{first}-{last}", out var ports) ? $"write {ports.Text}" : null,

@@ -157,7 +157,7 @@ internal static class ClusterKeys
             Places = root
                 .Entries.Values.SelectMany(section => section.Entries.Values.Prepend(section))
                 .Select(value => (value.Path, value.Node))
-                .Concat(ValidatorPlaces.List(root))
+                .Concat(ValidatorKeyPositions.List(root))
                 .DistinctBy(value => value.Path)
                 .ToDictionary(value => value.Path, value => ((int)value.Node.Start.Line, (int)value.Node.Start.Column)),
             // With a tunnel, routers do not know the pod addresses, so egress traffic must be masqueraded.

@@ -95,7 +95,7 @@ internal static class LimitKeys
         var none = new TextFormat("a rate limit", "a mapping such as {packetsPerSecond: 5000}, or none", "^none$", "none")
         {
             Hint = text =>
-                Misspellings.FindNumber(text) is > 0 and var rate ? $"write {{packetsPerSecond: {rate}}}"
+                LenientValueParser.FindNumber(text) is > 0 and var rate ? $"write {{packetsPerSecond: {rate}}}"
                 : text.ToLowerInvariant() is "none" or "off" or "false" or "unlimited" or "0" or "-1"
                     ? "to remove the rate limit, write none"
                 : null,

@@ -10,7 +10,7 @@ internal static class OpeningKeys
     /// <summary>Cilium accepts at most 40 ports in one rule.</summary>
     private const int MaxPorts = 40;
 
-    private static readonly string[] s_groups = [Opening.Operators, Opening.Nodes, Opening.Cluster, Opening.Everybody];
+    private static readonly string[] s_groups = [PortOpening.Operators, PortOpening.Nodes, PortOpening.Cluster, PortOpening.Everybody];
 
     private static readonly TextFormat s_ports = new(
         "a port or port range with a protocol",
@@ -19,7 +19,8 @@ internal static class OpeningKeys
         "9898/udp"
     )
     {
-        Accepts = text => text.Equals(Opening.Gre, StringComparison.OrdinalIgnoreCase) || MiscFormats.TryPorts(text.Split('/')[0], out _),
+        Accepts = text =>
+            text.Equals(PortOpening.Gre, StringComparison.OrdinalIgnoreCase) || MiscFormats.TryPorts(text.Split('/')[0], out _),
         Hint = PortsHint,
     };
 
@@ -33,7 +34,7 @@ internal static class OpeningKeys
         Accepts = text => s_groups.Contains(text) || AddressFormats.NetworkOrAddress.IsValid(text),
         Normalize = AddressFormats.NetworkOrAddress.Normalize,
         Hint = text =>
-            text.ToLowerInvariant() is "any" or "all" or "anywhere" or "world" or "*" ? $"write {Opening.Everybody}"
+            text.ToLowerInvariant() is "any" or "all" or "anywhere" or "world" or "*" ? $"write {PortOpening.Everybody}"
             : text.All(char.IsAsciiLetter) ? DidYouMean.Hint(text, s_groups)
             : AddressFormats.Network.Hint(text),
     };
@@ -56,7 +57,7 @@ internal static class OpeningKeys
 
     private static string? PortsHint(string text)
     {
-        if (Misspellings.FindPorts(text) is not { } found)
+        if (LenientValueParser.FindPorts(text) is not { } found)
         {
             return null;
         }

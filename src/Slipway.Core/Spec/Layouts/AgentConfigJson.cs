@@ -33,7 +33,8 @@ public static class AgentConfigJson
     /// Returns the networks in xdp.known and the sources in policies.open. The filter must not treat them as unknown senders on the
     /// validator's ports.
     /// </summary>
-    public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) => [.. spec.Xdp.Known.Union(Opening.NamedNetworks(spec.Policies))];
+    public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) =>
+        [.. spec.Xdp.Known.Union(PortOpening.NamedNetworks(spec.Policies))];
 
     /// <summary>Renders the configuration as JSON that ends with a line break.</summary>
     public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ClientPorts.ListFiltered(spec, node));

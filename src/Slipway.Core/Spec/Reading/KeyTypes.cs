@@ -94,5 +94,5 @@ internal static class KeyTypes
         );
 
     private static PatchRef Inline(SpecValue value) =>
-        new(null, YamlOutput.Write(value.Node), value.Line) { Placed = PlacedYaml.Write(value.Node) };
+        new(null, YamlOutput.Write(value.Node), value.Line) { Placed = PositionPreservingYamlWriter.Write(value.Node) };
 }

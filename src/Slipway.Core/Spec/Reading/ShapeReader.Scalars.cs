@@ -85,7 +85,7 @@ internal sealed partial class ShapeReader
         }
 
         var isQuoted = YamlScalars.KindOf(node) is YamlScalarKind.Text && YamlScalars.KindOf(text) is YamlScalarKind.Integer;
-        var meant = Misspellings.FindNumber(text);
+        var meant = LenientValueParser.FindNumber(text);
         var hint =
             isQuoted ? "without quotes"
             : meant >= shape.Minimum && meant <= shape.Maximum ? $"write {meant}"

@@ -9,7 +9,7 @@ namespace Slipway.Core.Spec.Reading;
 /// Validates YAML nodes against their shapes, and returns the valid input as a <see cref="SpecValue"/>. It reports every mismatch as a
 /// finding, and does not stop at the first error.
 /// </summary>
-internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces places)
+internal sealed partial class ShapeReader(SpecFindings findings, MisplacedKeyHints places)
 {
     /// <summary>Returns the value, or reports a finding and returns null if the node does not match the shape.</summary>
     public SpecValue? Read(string path, YamlNode node, ValueShape shape)

@@ -7,10 +7,10 @@ internal static class OpeningRules
 {
     public static void CheckComplete(SpecValue root, SpecFindings findings)
     {
-        string[] offered = [.. Opening.Presets.Where(preset => preset.Value.EndNotice is null).Select(preset => preset.Key)];
+        string[] offered = [.. PortOpening.Presets.Where(preset => preset.Value.EndNotice is null).Select(preset => preset.Key)];
         foreach (var (name, entry) in root.Find("policies", "open")?.Entries.Where(entry => entry.Value.IsWhole) ?? [])
         {
-            var preset = Opening.Presets.GetValueOrDefault(name);
+            var preset = PortOpening.Presets.GetValueOrDefault(name);
             if (preset?.EndNotice is { } notice && entry.Find("ports") is null)
             {
                 findings.Warning(entry, notice, hint: "remove the entry; for another source of shreds, list its ports, such as [7733/udp]");
@@ -31,7 +31,7 @@ internal static class OpeningRules
             }
 
             if (
-                entry.ItemsOf("from").FirstOrDefault(source => source.Text == Opening.Operators) is { } operators
+                entry.ItemsOf("from").FirstOrDefault(source => source.Text == PortOpening.Operators) is { } operators
                 && root.ItemsOf("network", "operatorCIDRs").Count == 0
             )
             {

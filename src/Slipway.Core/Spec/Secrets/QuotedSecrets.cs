@@ -18,7 +18,7 @@ public sealed partial class QuotedSecrets
 
     private readonly Lazy<IReadOnlyList<string>> _secrets;
 
-    private QuotedSecrets(Func<IEnumerable<(YamlNode Root, ShownField Field)>> documents) =>
+    private QuotedSecrets(Func<IEnumerable<(YamlNode Root, FieldRedactionRule Field)>> documents) =>
         _secrets = new(() => FindSecrets([.. documents()]));
 
     /// <param name="config">The documents of a machine config. They are parsed only when there is something to mask.</param>
@@ -26,12 +26,14 @@ public sealed partial class QuotedSecrets
         new(() =>
             MachineConfigText
                 .Parse("config", config.Reveal(), new List<Diagnostic>())
-                .Select(document => ((YamlNode)document.Root, ShownField.Document(document.Kind)))
+                .Select(document => ((YamlNode)document.Root, FieldRedactionRule.Document(document.Kind)))
         );
 
     /// <param name="values">Values of a chart, as YAML.</param>
     public static QuotedSecrets InValues(Sensitive values) =>
-        new(() => MachineConfigText.Roots("values", values.Reveal(), new List<Diagnostic>()).Select(root => (root, ShownField.Untyped)));
+        new(() =>
+            MachineConfigText.Roots("values", values.Reveal(), new List<Diagnostic>()).Select(root => (root, FieldRedactionRule.Untyped))
+        );
 
     public string Mask(string answer) =>
         _secrets.Value.Aggregate(new StringBuilder(answer), (text, secret) => text.Replace(secret, Sensitive.Mask)).ToString();
@@ -56,7 +58,7 @@ public sealed partial class QuotedSecrets
         };
     }
 
-    private static IReadOnlyList<string> FindSecrets(IReadOnlyList<(YamlNode Root, ShownField Field)> documents)
+    private static IReadOnlyList<string> FindSecrets(IReadOnlyList<(YamlNode Root, FieldRedactionRule Field)> documents)
     {
         var pairs = documents.Select(document => (document.Root, Masked: document.Field.Mask(document.Root))).ToList();
         var shown = string.Join('\n', pairs.Select(pair => ConfigWriter.WriteFlow(pair.Masked)));

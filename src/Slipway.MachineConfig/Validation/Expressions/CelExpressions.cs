@@ -15,7 +15,7 @@ internal static class CelExpressions
 
         try
         {
-            var type = new ExpressionTyper(value.Text, scope).Type();
+            var type = new CelTypeChecker(value.Text, scope).Type();
             if (type != scope.Result && type != CelType.Any)
             {
                 value.Error(

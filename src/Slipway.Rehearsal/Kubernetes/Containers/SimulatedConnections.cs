@@ -15,10 +15,10 @@ namespace Slipway.Rehearsal.Kubernetes.Containers;
 /// </summary>
 internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time, SimulatedValidators validators)
 {
-    private readonly ConcurrentQueue<JudgedConnection> _judged = new();
+    private readonly ConcurrentQueue<EvaluatedConnection> _judged = new();
 
     /// <summary>The evaluated connections, oldest first.</summary>
-    public IEnumerable<JudgedConnection> Judged => _judged;
+    public IEnumerable<EvaluatedConnection> Judged => _judged;
 
     private bool IsAudit => Setting("policy-audit-mode") == "true";
 
@@ -91,7 +91,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
         var isEgress = verdict.Reason.StartsWith("egress", StringComparison.Ordinal);
         var node = isEgress ? pod.Text("spec", "nodeName") : destination.On;
         _judged.Enqueue(
-            new JudgedConnection(time.GetUtcNow(), pod.Text("status", "podIP") ?? "", $"{target.Address}", target.Port)
+            new EvaluatedConnection(time.GetUtcNow(), pod.Text("status", "podIP") ?? "", $"{target.Address}", target.Port)
             {
                 Pod = (pod.Text("metadata", "namespace") ?? "", pod.Text("metadata", "name") ?? ""),
                 SourcePort = 40_001 + (_judged.Count % 20_000),
@@ -163,7 +163,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
 }
 
 /// <param name="Source">The pod's address.</param>
-internal sealed record JudgedConnection(DateTimeOffset Time, string Source, string Destination, int Port)
+internal sealed record EvaluatedConnection(DateTimeOffset Time, string Source, string Destination, int Port)
 {
     /// <summary>The source pod; null for a connection from outside the cluster.</summary>
     public (string Namespace, string Name)? Pod { get; init; }

@@ -17,7 +17,7 @@ internal sealed class SimulatedValidators(
     TimeProvider time,
     Func<Misconfiguration, string, bool> has,
     Func<string, int>? boots = null,
-    Func<string, SimulatedKeys?>? keys = null
+    Func<string, SimulatedValidatorState?>? keys = null
 )
 {
     private const long LamportsPerSol = 1_000_000_000;
@@ -139,7 +139,7 @@ internal sealed class SimulatedValidators(
     public CommandResult Ask(string node, string request)
     {
         NoteHalt(node);
-        var own = keys?.Invoke(node) ?? SimulatedKeys.From(node);
+        var own = keys?.Invoke(node) ?? SimulatedValidatorState.From(node);
         if (!IsListening(node) || own.WaitsForTerm)
         {
             return new(1, "", "slipway: connect: Connection refused\n");
@@ -178,7 +178,7 @@ internal sealed class SimulatedValidators(
         return (now - since)?.TotalSeconds ?? double.PositiveInfinity;
     }
 
-    private Ledger ReadLedger(string node, SimulatedKeys own)
+    private Ledger ReadLedger(string node, SimulatedValidatorState own)
     {
         var seconds = SecondsSinceRestart(node);
         var newest = Newest;
@@ -204,7 +204,7 @@ internal sealed class SimulatedValidators(
     }
 
     /// <summary>Responds with the fields and errors of Agave 4.2.1, and with Alpenglow's votes.</summary>
-    private string Answer(JsonNode request, SimulatedKeys own, Ledger ledger) =>
+    private string Answer(JsonNode request, SimulatedValidatorState own, Ledger ledger) =>
         request["method"]!.ToString() switch
         {
             _ when request["params"] is JsonArray and [JsonValue first] && first.TryGetValue(out bool _) => Error(
@@ -255,10 +255,12 @@ internal sealed class SimulatedValidators(
     /// <summary>
     /// Lists the nodes in gossip. A client that is cut off from the network forgets unstaked nodes but keeps staked nodes.
     /// </summary>
-    private static JsonArray Gossip(SimulatedKeys own)
+    private static JsonArray Gossip(SimulatedValidatorState own)
     {
         var unstaked = Enumerable.Range(0, own.CutOffAt is null ? 12 : 0).Select(index => $"peer {index}");
-        var others = unstaked.Concat(["another", "a third"]).Select(name => Node(SimulatedKeys.Key(name), "Firedancer", "26.10.0"));
+        var others = unstaked
+            .Concat(["another", "a third"])
+            .Select(name => Node(SimulatedValidatorState.Key(name), "Firedancer", "26.10.0"));
         var jito = own.Identity == own.Staked ? "AgaveBam" : "JitoLabs";
         return [.. others, Node(own.Identity, own.HasBamUrl ? jito : "Agave", own.Version)];
 
@@ -272,12 +274,12 @@ internal sealed class SimulatedValidators(
     }
 
     /// <summary>Returns the leader schedule. The validator leads only in the current epoch, and schedules exist one epoch ahead.</summary>
-    private static JsonObject? Schedule(SimulatedKeys own, string asked, long epoch) =>
+    private static JsonObject? Schedule(SimulatedValidatorState own, string asked, long epoch) =>
         epoch > Epoch + 1 ? null
         : epoch != Epoch || (asked.Length > 0 && asked != own.Staked) ? []
         : new() { [own.Staked] = new JsonArray([.. LeaderSlotsOf(own).Select(slot => (JsonNode)slot)]) };
 
-    private static IEnumerable<int> LeaderSlotsOf(SimulatedKeys own) =>
+    private static IEnumerable<int> LeaderSlotsOf(SimulatedValidatorState own) =>
         own.StandsAt is { } slot ? LeaderSlots.Append((int)(slot + 1 - EpochBegin)).Order() : LeaderSlots;
 
     private static IEnumerable<int> LeaderSlots => Enumerable.Range(0, 7).Select(turn => (int)(turn * 5 * SlotsPerMinute));
@@ -289,7 +291,7 @@ internal sealed class SimulatedValidators(
         return new() { ["data"] = new JsonObject { ["parsed"] = new JsonObject { ["info"] = info } } };
     }
 
-    private JsonObject Production(SimulatedKeys own)
+    private JsonObject Production(SimulatedValidatorState own)
     {
         var led = LeaderSlots.Count(slot => slot <= Slot);
         return new()
@@ -302,11 +304,11 @@ internal sealed class SimulatedValidators(
     /// <summary>
     /// Lists the vote accounts. A lagging validator sees votes only up to its own slot, so its own vote looks as recent as the others.
     /// </summary>
-    private JsonObject VoteAccounts(SimulatedKeys own, long behind) =>
+    private JsonObject VoteAccounts(SimulatedValidatorState own, long behind) =>
         new()
         {
-            ["current"] = new JsonArray(Account(SimulatedKeys.From("another"), 90_000, behind), Account(own, 9_000, behind)),
-            ["delinquent"] = new JsonArray(Account(SimulatedKeys.From("a third"), 1_000, 5_000)),
+            ["current"] = new JsonArray(Account(SimulatedValidatorState.From("another"), 90_000, behind), Account(own, 9_000, behind)),
+            ["delinquent"] = new JsonArray(Account(SimulatedValidatorState.From("a third"), 1_000, 5_000)),
         };
 
     private string InContext(JsonNode value) =>
@@ -339,7 +341,7 @@ internal sealed class SimulatedValidators(
             ["id"] = 1,
         }.ToJsonString(JsonAccess.Output);
 
-    private JsonObject Account(SimulatedKeys owner, long stake, long behind) =>
+    private JsonObject Account(SimulatedValidatorState owner, long stake, long behind) =>
         new()
         {
             ["activatedStake"] = stake,
@@ -364,7 +366,7 @@ internal sealed class SimulatedValidators(
 
 /// <param name="Identity">The identity that the validator currently runs with.</param>
 /// <param name="Staked">The identity of its vote account. For a spare, this differs from the running identity.</param>
-internal sealed record SimulatedKeys(string Identity, string Staked, string VoteAccount)
+internal sealed record SimulatedValidatorState(string Identity, string Staked, string VoteAccount)
 {
     /// <summary>The slot of the last vote; null for a vote account that votes continuously.</summary>
     public long? LastVote { get; init; }
@@ -386,7 +388,7 @@ internal sealed record SimulatedKeys(string Identity, string Staked, string Vote
     public string Version { get; init; } = "4.2.1";
 
     /// <summary>The keys of a validator that votes. The same secret gives the same keys.</summary>
-    public static SimulatedKeys From(string secret)
+    public static SimulatedValidatorState From(string secret)
     {
         var identity = IdentityFile.ReadPublicKey(secret) ?? Key(secret);
         return new(identity, identity, Key($"vote account of {secret}"));

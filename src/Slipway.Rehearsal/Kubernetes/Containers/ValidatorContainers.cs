@@ -140,7 +140,7 @@ internal sealed class ValidatorContainers
 
     private JsonObject? FindPod(string node) => Pods.FirstOrDefault(pod => pod.Text("spec", "nodeName") == node);
 
-    private SimulatedKeys? ReadClient(string node)
+    private SimulatedValidatorState? ReadClient(string node)
     {
         if (ReadKeys(node) is not { } keys || FindPod(node) is not { } pod)
         {
@@ -164,7 +164,7 @@ internal sealed class ValidatorContainers
     /// Returns a validator's keys. The staked identity is derived from the file in its Secret, and the vote account belongs to that
     /// identity.
     /// </summary>
-    private SimulatedKeys? ReadKeys(string node)
+    private SimulatedValidatorState? ReadKeys(string node)
     {
         if (
             FindPod(node) is not { } pod
@@ -177,12 +177,12 @@ internal sealed class ValidatorContainers
             return null;
         }
 
-        var keys = SimulatedKeys.From(file);
+        var keys = SimulatedValidatorState.From(file);
 
         // A validator in the spec without a vote account has none. A validator outside the spec may give its vote account as a file.
         var withoutAccount = pod.Text("metadata", "labels", ValidatorManifest.PairLabel) is null
             ? keys
-            : SimulatedKeys.From("a stranger") with
+            : SimulatedValidatorState.From("a stranger") with
             {
                 Identity = keys.Identity,
             };

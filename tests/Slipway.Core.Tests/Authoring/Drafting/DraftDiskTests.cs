@@ -15,7 +15,7 @@ public sealed class DraftDiskTests
     public void Used_data_disks_are_listed_with_the_commands_that_wipe_them()
     {
         var gap = Assert.Single(
-            DraftGaps.Find(Draft(NodeMode.Maintenance, s_first with { Content = "lvm2-pv" }, s_second with { Content = "xfs" }))
+            DraftBlockers.Find(Draft(NodeMode.Maintenance, s_first with { Content = "lvm2-pv" }, s_second with { Content = "xfs" }))
         );
 
         Assert.Matches("nvme1n1.*lvm2-pv.*nvme2n1.*xfs", gap.Message);
@@ -28,7 +28,7 @@ public sealed class DraftDiskTests
     {
         var array = s_first with { Device = "/dev/md124", Serial = null, Members = [s_first.Device, s_second.Device] };
 
-        var gap = Assert.Single(DraftGaps.Find(Draft(NodeMode.Maintenance, s_first, s_second, array)));
+        var gap = Assert.Single(DraftBlockers.Find(Draft(NodeMode.Maintenance, s_first, s_second, array)));
 
         Assert.Matches("wipe md /dev/md124.*wipe disk nvme1n1.*wipe disk nvme2n1", gap.Hint);
     }
@@ -38,7 +38,7 @@ public sealed class DraftDiskTests
     {
         var node = Draft(NodeMode.Maintenance, s_first, s_second with { Content = "u-ledger" }).Nodes[0];
 
-        var proposed = DraftNodes.ProposeDataDisks(node, new MachineMarks([node.Observation], []));
+        var proposed = DraftNodes.ProposeDataDisks(node, new HardwareIdentifiers([node.Observation], []));
 
         Assert.Equal(["ledger DATA2", "accounts DATA1"], proposed.Select(disk => $"{disk.Volume} {disk.Mark.Value}"));
     }
@@ -49,7 +49,7 @@ public sealed class DraftDiskTests
     [InlineData("lvm2-pv")]
     public void The_data_of_a_running_node_is_neither_taken_nor_offered_for_wiping(string content)
     {
-        var gap = Assert.Single(DraftGaps.Find(Draft(NodeMode.Configured, s_first with { Content = content })));
+        var gap = Assert.Single(DraftBlockers.Find(Draft(NodeMode.Configured, s_first with { Content = content })));
 
         Assert.DoesNotContain("wipe", gap.Hint, StringComparison.Ordinal);
     }

@@ -377,7 +377,7 @@ public sealed class SpecWriterTests
     {
         var seen = Observed("w1") with { Mode = mode, Cores = cores, Threads = cores, Disks = [Small, Large with { Content = content }] };
 
-        var gaps = DraftGaps.Find(
+        var gaps = DraftBlockers.Find(
             Draft([Node("10.0.0.21", NodeRole.Worker, seen)]) with
             {
                 Validator = new("agave", PublicCluster.Find("testnet")!, "", []),

@@ -67,7 +67,11 @@ public sealed class LeaseRefusalsTests
             LeaseFailure = failure,
         };
 
-        Assert.Contains($"{Lease} (too slow)", LeasedMachine.AddStep("", spec, spec.Nodes[0], seen).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{Lease} (too slow)",
+            MaintenanceAddressCheck.AddStep("", spec, spec.Nodes[0], seen).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

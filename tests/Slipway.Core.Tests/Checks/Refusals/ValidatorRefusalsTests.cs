@@ -68,7 +68,7 @@ public sealed class ValidatorRefusalsTests
     {
         var options = new ValidatorRequest { Image = s_deployed.Validators[0].Image };
         var manual = ValidatorManifest.Create(s_deployed, s_deployed.Nodes[1], options)[^1];
-        var pod = new SetView(manual).Template.Json.DeepClone();
+        var pod = new StatefulSetView(manual).Template.Json.DeepClone();
         pod["status"] = new JsonObject { ["phase"] = "Running" };
 
         Assert.Contains("there is no Secret new", Refuse(Edit("testnet", "mainnet, secret: new"), [new("w1", manual, pod)]));

@@ -240,7 +240,7 @@ public sealed partial class CriteriaTests
 
         var binding = CriteriaList
             .Weigh(broken)
-            .Where(criterion => criterion.Weight == Weight.Binds)
+            .Where(criterion => criterion.Weight == FailureImpact.Binds)
             .Select(criterion => criterion.Line.Id);
 
         Assert.Equal(

@@ -578,7 +578,7 @@ public sealed partial class CriteriaTests
     private static Func<ClusterAnswers, ClusterAnswers> OnCheck(string id, CheckOutcome outcome) =>
         OnNode(node => node with { Checks = [.. node.Checks.Where(line => line.Check != id), ProvenCluster.Check(id, outcome)] });
 
-    private static Func<ClusterAnswers, ClusterAnswers> OnTrace(Func<RefusalTrace, RefusalTrace> change) =>
+    private static Func<ClusterAnswers, ClusterAnswers> OnTrace(Func<DeniedFlowTrace, DeniedFlowTrace> change) =>
         OnProbes(probes => probes with { Traces = [change(probes.Traces[0])] });
 
     private static Func<ClusterAnswers, ClusterAnswers> OnProbes(Func<ProbeAnswers, ProbeAnswers> change) =>

@@ -57,14 +57,14 @@ public sealed class TimingTests
     public void A_validity_ends_by_the_clock_that_is_further(int steady, int wall, bool isOver)
     {
         var clocks = new TwoClocks();
-        var validity = new Validity(clocks, s_limit);
+        var validity = new LeaseValidity(clocks, s_limit);
 
         clocks.Seconds = (steady, wall);
 
         Assert.Equal(isOver, validity.IsOver);
     }
 
-    private async Task<Asked> AskAsync(int latency) => (await _time.AskAsync(() => PassAsync(latency))).Asked;
+    private async Task<RequestTime> AskAsync(int latency) => (await _time.AskAsync(() => PassAsync(latency))).Asked;
 
     private Task<int> PassAsync(int seconds)
     {

@@ -19,7 +19,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Execution;
 
 /// <summary>The checks that come right before every effect: approval, window, pause, leases and leadership.</summary>
-public sealed class EffectGuardTests : RunTests
+public sealed class EffectGuardTests : RunTestBase
 {
     private static readonly PlannedAction s_reboot = PlannedAction.Execute("w1", "reboot", ActionCost.Reboot) with { Phase = "test" };
 
@@ -249,7 +249,7 @@ public sealed class EffectGuardTests : RunTests
     {
         var wallClock = new FakeTimeProvider();
         using var term = new LeaderTerm(new FakeTimeProvider());
-        term.Extend(new Validity(wallClock, TimeSpan.FromSeconds(40)));
+        term.Extend(new LeaseValidity(wallClock, TimeSpan.FromSeconds(40)));
 
         wallClock.Advance(TimeSpan.FromSeconds(40));
 

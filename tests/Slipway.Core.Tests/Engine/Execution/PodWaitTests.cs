@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Execution;
 
 /// <summary>A run that waits for pods in vain ends with their own reasons.</summary>
-public sealed class PodWaitTests : RunTests
+public sealed class PodWaitTests : RunTestBase
 {
     [Fact]
     public async Task Ciliums_pods_give_each_reason_once_and_failures_first()

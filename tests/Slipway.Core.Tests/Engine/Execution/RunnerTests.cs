@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Engine.Execution;
 
-public sealed class RunnerTests : RunTests
+public sealed class RunnerTests : RunTestBase
 {
     [Fact]
     public async Task Blank_nodes_become_a_cluster_and_a_second_run_does_nothing()

@@ -14,7 +14,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Execution;
 
 /// <summary>In each test an answer is asked for in time, arrives after the limit, and is no longer true by then.</summary>
-public sealed class StaleAnswerTests : RunTests
+public sealed class StaleAnswerTests : RunTestBase
 {
     private RunContext Run => field ??= Fake.Context(new ReadOnlyJournal(""));
 

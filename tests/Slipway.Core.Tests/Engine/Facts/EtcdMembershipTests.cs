@@ -70,8 +70,8 @@ public sealed class EtcdMembershipTests
         var first = s_controlPlanes.IndexOf(EtcdBootstrap.Choose(s_spec, observed.Nodes));
         var health = new EtcdHealth([Runs(first + 1, EtcdMemberIds.ForRestore(s_old[first].PeerUrls))], Members: null);
 
-        Assert.NotEqual(s_controlPlanes[first], RestoreOrigin.Choose(s_controlPlanes, health, observed));
-        var unknown = RestoreOrigin.FindWarning(s_controlPlanes[first], new([], Members: null), observed);
+        Assert.NotEqual(s_controlPlanes[first], RestoreNodeSelector.Choose(s_controlPlanes, health, observed));
+        var unknown = RestoreNodeSelector.FindWarning(s_controlPlanes[first], new([], Members: null), observed);
         Assert.StartsWith("it is unknown", unknown, StringComparison.Ordinal);
     }
 
@@ -83,7 +83,7 @@ public sealed class EtcdMembershipTests
         var local = new LocalObservation { Restore = new(RestoreStage.Wiped, default, "cp1", "etcd.db", "") };
         var observed = Sample.Converged(Sample.Desired()) with { Local = local };
 
-        Assert.Equal("cp2", RestoreOrigin.Choose(s_controlPlanes, Decide(Runs(1, member.Id, member)), observed).Name);
+        Assert.Equal("cp2", RestoreNodeSelector.Choose(s_controlPlanes, Decide(Runs(1, member.Id, member)), observed).Name);
     }
 
     [Theory]

@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Gathering;
 
 /// <summary>etcd lists the member 'old' at the address of cp3, whose own etcd has not started.</summary>
-public sealed class BlockedJoinTests : RunTests
+public sealed class BlockedJoinTests : RunTestBase
 {
     [Fact]
     public async Task The_etcd_phase_fails_and_suggests_removing_the_previous_member()

@@ -7,7 +7,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Gathering;
 
 /// <summary>No answer in time is unknown, and leads to no advice that destroys.</summary>
-public sealed class SlowControlPlaneTests : RunTests
+public sealed class SlowControlPlaneTests : RunTestBase
 {
     [Theory]
     [InlineData(true, "the state of etcd is unknown")]

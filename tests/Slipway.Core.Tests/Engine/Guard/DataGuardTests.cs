@@ -14,7 +14,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Engine.Guard;
 
-public sealed class DataGuardTests : RunTests
+public sealed class DataGuardTests : RunTestBase
 {
     [Theory]
     [InlineData("w1")]
@@ -135,7 +135,7 @@ public sealed class DataGuardTests : RunTests
     {
         Fake.Nodes["w1"].Disks = [Disk("Sw1", planned)];
         var look = Look();
-        await DayZero.Gatherer(look).ObserveAllAsync(Cancel);
+        await UpPhases.Gatherer(look).ObserveAllAsync(Cancel);
         Fake.Approved = Planner.Plan(Fake.Desired, look.Facts.Snapshot());
         Fake.Nodes["w1"].Disks = [Disk("Sw1", found)];
 

@@ -13,7 +13,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Guard;
 
 /// <summary>A name belongs to one machine.</summary>
-public sealed class NameRulesTests : RunTests
+public sealed class NameRulesTests : RunTestBase
 {
     private const string Own = "00000000-0000-0000-0000-000000000101";
     private const string Other = "0bad0bad-0000-0000-0000-000000000001";
@@ -127,7 +127,7 @@ public sealed class NameRulesTests : RunTests
         (Fake.Nodes["w1"].Config, Fake.RegisteredAs["w1"]) = (null, null);
         Fake.Desired = Change(Fake.Desired, node => node with { Profile = "agave" });
         var run = Fake.Context(new ReadOnlyJournal(""));
-        await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
+        await UpPhases.Gatherer(run).ObserveAllAsync(Cancel);
         var (node, action) = (run.Wanted.Spec.Workers.First(), Assert.Single(ConfigPlanner.Workers(run.Wanted, run.Facts.Snapshot())));
         await DataGuard.For(run).CheckConfigAsync(node, action, run.Desired.Configs[node.Name], Cancel);
 

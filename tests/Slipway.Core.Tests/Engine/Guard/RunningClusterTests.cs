@@ -13,7 +13,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.Guard;
 
 /// <summary>Base class for tests that call one part of the engine on a running cluster, without the cost of a day-0 run.</summary>
-public abstract class RunningClusterTests : RunTests
+public abstract class RunningClusterTests : RunTestBase
 {
     protected RunningClusterTests()
     {

@@ -181,7 +181,7 @@ public sealed class MachineIdentityTests
     [Fact]
     public void A_machine_at_a_lease_is_untrusted_if_its_fingerprint_differs()
     {
-        var seen = LeasedMachine.Judge(s_w1, s_blank with { Fingerprint = "new" });
+        var seen = MaintenanceAddressCheck.Judge(s_w1, s_blank with { Fingerprint = "new" });
 
         Assert.Equal(NodeMode.Unreachable, seen.Mode);
         Assert.Equal(FailureReason.UntrustedPeer, seen.Failure?.Reason);
@@ -190,9 +190,9 @@ public sealed class MachineIdentityTests
     [Fact]
     public void A_machine_at_a_lease_is_ignored_unless_an_identifier_of_the_node_matches()
     {
-        Assert.True(LeasedMachine.Judge(s_w1, s_blank with { Uuid = s_w2.Uuid }).IsSilent);
-        Assert.True(LeasedMachine.Judge(s_withoutIdentity, s_blank with { Disks = s_w2.Disks }).IsSilent);
-        Assert.True(LeasedMachine.Judge(s_withoutIdentity with { Install = new() { Disk = "/dev/sda" } }, s_blank).IsSilent);
+        Assert.True(MaintenanceAddressCheck.Judge(s_w1, s_blank with { Uuid = s_w2.Uuid }).IsSilent);
+        Assert.True(MaintenanceAddressCheck.Judge(s_withoutIdentity, s_blank with { Disks = s_w2.Disks }).IsSilent);
+        Assert.True(MaintenanceAddressCheck.Judge(s_withoutIdentity with { Install = new() { Disk = "/dev/sda" } }, s_blank).IsSilent);
     }
 
     [Fact]
@@ -201,10 +201,10 @@ public sealed class MachineIdentityTests
         var allBlank = Sample.Blank(s_desired) with { Local = s_cluster.Local };
         var oneRunning = new Dictionary<string, NodeObservation>(allBlank.Nodes) { ["w1"] = s_running };
 
-        Assert.True(NewCluster.CanStartOver(s_spec, allBlank));
-        Assert.False(NewCluster.CanStartOver(s_spec, allBlank with { Cluster = new() { ApiReady = true } }));
-        Assert.False(NewCluster.CanStartOver(s_spec, allBlank with { Nodes = oneRunning }));
-        Assert.False(NewCluster.CanStartOver(s_spec, allBlank with { Local = new() }));
+        Assert.True(BlankClusterAdvice.CanStartOver(s_spec, allBlank));
+        Assert.False(BlankClusterAdvice.CanStartOver(s_spec, allBlank with { Cluster = new() { ApiReady = true } }));
+        Assert.False(BlankClusterAdvice.CanStartOver(s_spec, allBlank with { Nodes = oneRunning }));
+        Assert.False(BlankClusterAdvice.CanStartOver(s_spec, allBlank with { Local = new() }));
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Engine.Journal;
 
-public sealed class AccessFilesTests : RunTests
+public sealed class AccessFilesTests : RunTestBase
 {
     [Fact]
     [UnsupportedOSPlatform("windows")]

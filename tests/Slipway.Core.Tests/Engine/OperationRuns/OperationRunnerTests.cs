@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Engine.OperationRuns;
 
 /// <summary>What holds for every operation, whoever approves it.</summary>
-public sealed class OperationRunnerTests : RunTests
+public sealed class OperationRunnerTests : RunTestBase
 {
     private static readonly CostPolicy s_anyCost = new(Enum.GetValues<ActionCost>());
 

@@ -5,7 +5,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Engine.OperationRuns;
 
-public sealed class PreflightPreviewTests : RunTests
+public sealed class PreflightPreviewTests : RunTestBase
 {
     private static readonly Dictionary<string, Action<FakeCluster>> s_faults = new()
     {

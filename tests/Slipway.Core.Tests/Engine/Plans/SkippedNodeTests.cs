@@ -22,7 +22,7 @@ public sealed class SkippedNodeTests
         var cp1 = s_desired.Spec.Nodes[0];
         var desired = s_desired with { Spec = s_desired.Spec with { Endpoint = new Uri($"https://{cp1.Address}:6443") } };
 
-        Assert.Null(FreeEndpoint.Find(desired.Without([cp1]), s_observed));
+        Assert.Null(UnassignedEndpoint.Find(desired.Without([cp1]), s_observed));
     }
 
     [Fact]

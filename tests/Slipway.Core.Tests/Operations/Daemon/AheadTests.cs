@@ -7,7 +7,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>Another tool has upgraded a part of the cluster beyond the spec.</summary>
-public sealed class AheadTests : DaemonTests
+public sealed class AheadTests : DaemonTestBase
 {
     [Theory]
     [InlineData("w1", "talos.version")]

@@ -11,7 +11,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>Records in which an earlier release stored another checksum for the same spec.</summary>
-public sealed class EarlierRecordTests : DaemonTests
+public sealed class EarlierRecordTests : DaemonTestBase
 {
     [Fact]
     public void An_interrupted_removal_is_recognized()
@@ -45,7 +45,7 @@ public sealed class EarlierRecordTests : DaemonTests
         await Records.UpdateAsync(record => record with { Spec = HashEarlier(Fake.Desired) }, Cancel);
         var phases = new RunPhases { Work = new("rollback") { LeavesSpec = true } };
 
-        await DaemonNotice.For(Fake.Operations().ReadOnlyContext(), phases)!.BeginAsync(Cancel);
+        await DaemonHoldRecorder.For(Fake.Operations().ReadOnlyContext(), phases)!.BeginAsync(Cancel);
 
         Assert.Equal(SpecChecksum.ForAll(Fake.Desired), (await Records.FindAsync(Cancel))!.Spec);
     }

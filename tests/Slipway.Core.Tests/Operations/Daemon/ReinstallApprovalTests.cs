@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>The daemon and an operator's approval, in a running cluster whose worker w1 was wiped.</summary>
-public sealed class ReinstallApprovalTests : DaemonTests
+public sealed class ReinstallApprovalTests : DaemonTestBase
 {
     private FakeNode Wiped => Fake.Nodes["w1"];
 

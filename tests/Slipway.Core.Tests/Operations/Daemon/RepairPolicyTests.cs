@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>What each policy changes, and what it holds back.</summary>
-public sealed class RepairPolicyTests : DaemonTests
+public sealed class RepairPolicyTests : DaemonTestBase
 {
     /// <summary>More than a plan shows of one value.</summary>
     private const string Padding =

@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>When the daemon waits, gives way and gives up.</summary>
-public sealed class RepairRestraintTests : DaemonTests
+public sealed class RepairRestraintTests : DaemonTestBase
 {
     [Theory]
     [InlineData("w2", false)]

@@ -254,7 +254,7 @@ public sealed class RepairRulesTests
               nodeLabels: {rack: one}
               kubelet: {image: "ghcr.io/siderolabs/kubelet:v1.34.1"}
             """;
-        var inForce = new PartsInForce();
+        var inForce = new AppliedPartsTracker();
         var previous = _desired with { Configs = new Dictionary<string, Sensitive>(_desired.Configs) { ["w1"] = new(Applied) } };
         _record = inForce.Learn(_record, previous, new Plan([], []));
         var edited = Applied.Replace(before, after, StringComparison.Ordinal) + "\n  sysctls: {vm.swappiness: '1'}\n";
@@ -289,7 +289,7 @@ public sealed class RepairRulesTests
     {
         var applied = new Sensitive(_desired.Configs["cp1"].Reveal() + "---\napiVersion: v1alpha1\nkind: TimeSyncConfig\nenabled: true\n");
         var previous = _desired with { Configs = new Dictionary<string, Sensitive>(_desired.Configs) { ["cp1"] = applied } };
-        var process = new DaemonProcess(new PartsInForce(), _ => null, CanHandOver: true);
+        var process = new DaemonProcess(new AppliedPartsTracker(), _ => null, CanHandOver: true);
         var waiting = WithRisk(Live(PhaseIds.ControlPlanes, "cp1"), Risks.Unknown);
         var learned = process.InForce.Learn(_record, previous, new Plan([], []));
         var record = hasFailed ? RepairHistory.Fail(learned, waiting, hasBegun: false, "refused", s_now) : learned;
@@ -340,7 +340,7 @@ public sealed class RepairRulesTests
     private string? FindHoldOfLast(params PlannedAction[] actions)
     {
         var own = new OwnNode(_desired.Spec, ["cp3"]);
-        var process = new DaemonProcess(new PartsInForce(), action => own.FindHold(action, "standby"), CanHandOver: true);
+        var process = new DaemonProcess(new AppliedPartsTracker(), action => own.FindHold(action, "standby"), CanHandOver: true);
         var choice = new RepairChoice(_desired, _observed, new Plan(actions, []), _record, s_now, process);
         return choice.Held.SingleOrDefault(held => held.Target == actions[^1].Target && held.Summary == actions[^1].Summary)?.Reason;
     }

@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>The daemon stops a repair when the conditions for it end after the plan was made.</summary>
-public sealed class RunSupervisorTests : DaemonTests
+public sealed class RunSupervisorTests : DaemonTestBase
 {
     [Theory]
     [InlineData(ActionCost.Reboot, "the maintenance window has closed")]

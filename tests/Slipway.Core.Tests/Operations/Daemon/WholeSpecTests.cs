@@ -8,7 +8,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Daemon;
 
 /// <summary>The daemon restores freely, and changes only whole.</summary>
-public sealed class WholeSpecTests : DaemonTests
+public sealed class WholeSpecTests : DaemonTestBase
 {
     private const string Limit = "sysctls: {vm.max_map_count: \"1000000\"}";
 

@@ -7,7 +7,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
-public sealed class DepartingMachinesTests : RunTests
+public sealed class DepartingMachinesTests : RunTestBase
 {
     private const string MaintenanceAddress = "192.0.2.5";
 

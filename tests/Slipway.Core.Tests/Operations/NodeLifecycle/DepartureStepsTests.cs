@@ -12,7 +12,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
 /// <summary>The cluster changes between two phases of a departure, and the next phase must notice.</summary>
-public sealed class DepartureStepsTests : RunTests
+public sealed class DepartureStepsTests : RunTestBase
 {
     private FakeNode Leaving => Fake.Nodes["cp3"];
 

@@ -5,7 +5,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
-public sealed class EndpointWipeTests : RunTests
+public sealed class EndpointWipeTests : RunTestBase
 {
     [Theory]
     [InlineData("true", true, false)]

@@ -8,7 +8,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
-public sealed class LeavingRunTests : RunTests
+public sealed class LeavingRunTests : RunTestBase
 {
     private FakeNode Leaving => Fake.Nodes["cp3"];
 

@@ -16,7 +16,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
 /// <summary>What becomes of a node's validator and other pods when the node leaves.</summary>
-public sealed class LeavingValidatorTests : RunTests
+public sealed class LeavingValidatorTests : RunTestBase
 {
     private static readonly string[] s_all = ["w1", "w1-keys", "w2", "w2-keys"];
 

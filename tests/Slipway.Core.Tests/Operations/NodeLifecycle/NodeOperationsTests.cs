@@ -15,7 +15,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
 /// <summary>The refusals with which the node commands end before a run starts.</summary>
-public sealed class NodeOperationsTests : RunTests
+public sealed class NodeOperationsTests : RunTestBase
 {
     private const string SpareAddress = "10.0.0.50";
 

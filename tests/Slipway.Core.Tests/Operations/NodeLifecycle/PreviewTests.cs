@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 
 /// <summary>A preview shows what the run would do, and ends as it would.</summary>
-public sealed class PreviewTests : DaemonTests
+public sealed class PreviewTests : DaemonTestBase
 {
     [Fact]
     public async Task A_pod_with_an_emptyDir_is_named_in_the_plan_and_then_evicted()

@@ -62,7 +62,7 @@ public sealed class SwitchAnnouncementTests
             _ => throw new NotSupportedException()
         )
         {
-            FollowsStatefulSetCreation = DayZero.Phases.Any(phase => phase.Id == id && phase.FollowsStatefulSetCreation),
+            FollowsStatefulSetCreation = UpPhases.Phases.Any(phase => phase.Id == id && phase.FollowsStatefulSetCreation),
         };
 
         var action = Assert.Single(phase.Plan(CreateDesired(), ObserveStatefulSets(deployed.Split(' '))));

@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Reboots;
 
-public sealed class RebootTests : RunTests
+public sealed class RebootTests : RunTestBase
 {
     private RunContext Look => Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
 

@@ -7,7 +7,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Restore;
 
-public sealed class StartingOverTests : RunTests
+public sealed class StartingOverTests : RunTestBase
 {
     [Fact]
     public async Task After_a_reset_of_all_machines_up_installs_nothing_until_it_may_bootstrap_etcd()

@@ -16,7 +16,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Rollbacks;
 
-public sealed class RollbackTests : RunTests
+public sealed class RollbackTests : RunTestBase
 {
     private string LastRun => JournalReader.Runs(Fake.Folder)[^1];
 

@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Up;
 
-public sealed class FailedInstallTests : RunTests
+public sealed class FailedInstallTests : RunTestBase
 {
     [Fact]
     public async Task A_machine_that_comes_back_with_a_new_key_has_failed_to_install_and_is_no_stranger()

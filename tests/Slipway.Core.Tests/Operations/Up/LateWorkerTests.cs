@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Up;
 
 /// <summary>Workers that respond only after the etcd bootstrap, as they do behind a virtual IP without discovery.</summary>
-public sealed class LateWorkerTests : RunTests
+public sealed class LateWorkerTests : RunTestBase
 {
     [Fact]
     public async Task A_run_that_was_interrupted_before_the_bootstrap_resumes_without_skipping_the_workers()

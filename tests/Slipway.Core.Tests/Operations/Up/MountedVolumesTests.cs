@@ -7,7 +7,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Up;
 
-public sealed class MountedVolumesTests : RunTests
+public sealed class MountedVolumesTests : RunTestBase
 {
     [Fact]
     public async Task A_failed_volume_is_waited_for_until_Talos_has_tried_it_twice_more()

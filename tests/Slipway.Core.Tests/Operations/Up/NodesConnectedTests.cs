@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Up;
 
 /// <summary>A run ends well only if Cilium does not report that nodes are cut off from each other.</summary>
-public sealed class NodesConnectedTests : RunTests
+public sealed class NodesConnectedTests : RunTestBase
 {
     private const string TimedOut = """{"icmp":{"status":"Connection timed out"}}""";
 

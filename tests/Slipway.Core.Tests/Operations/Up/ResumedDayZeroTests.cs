@@ -12,7 +12,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Up;
 
 /// <summary>A first run is interrupted before the Kubernetes API answers, and the second one is held to its plan.</summary>
-public sealed class ResumedDayZeroTests : RunTests
+public sealed class ResumedDayZeroTests : RunTestBase
 {
     [Theory]
     [InlineData(PhaseIds.Install)]

@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.Up;
 
-public sealed class SwappedNodeRunTests : RunTests
+public sealed class SwappedNodeRunTests : RunTestBase
 {
     [Fact]
     public async Task A_node_of_the_cluster_that_the_spec_lacks_is_not_rebooted_in_the_place_of_another()

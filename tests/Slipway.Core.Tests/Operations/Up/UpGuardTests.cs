@@ -16,7 +16,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Operations.Up;
 
 /// <summary>'up' endangers neither etcd nor a machine that is not the node's.</summary>
-public sealed class UpGuardTests : RunTests
+public sealed class UpGuardTests : RunTestBase
 {
     private static readonly PlannedAction s_change = PlannedAction.Update("cp1", "change") with { Phase = PhaseIds.ControlPlanes };
 
@@ -146,11 +146,14 @@ public sealed class UpGuardTests : RunTests
         var anonymous = node with { Identity = new() };
         var blank = Sample.Maintenance(node);
 
-        Assert.Equal(NodeMode.Maintenance, LeasedMachine.Judge(anonymous, blank).Mode);
-        Assert.Equal(FailureReason.UntrustedPeer, LeasedMachine.Judge(node, blank with { Fingerprint = "another" }).Failure?.Reason);
-        Assert.NotNull(LeasedMachine.Judge(node, blank with { Uuid = "another" }).OtherAtLease);
-        Assert.NotNull(LeasedMachine.Judge(anonymous, blank with { Disks = [] }).OtherAtLease);
-        Assert.NotNull(LeasedMachine.Judge(anonymous with { Install = new() { Disk = "/dev/sda" } }, blank).OtherAtLease);
+        Assert.Equal(NodeMode.Maintenance, MaintenanceAddressCheck.Judge(anonymous, blank).Mode);
+        Assert.Equal(
+            FailureReason.UntrustedPeer,
+            MaintenanceAddressCheck.Judge(node, blank with { Fingerprint = "another" }).Failure?.Reason
+        );
+        Assert.NotNull(MaintenanceAddressCheck.Judge(node, blank with { Uuid = "another" }).OtherAtLease);
+        Assert.NotNull(MaintenanceAddressCheck.Judge(anonymous, blank with { Disks = [] }).OtherAtLease);
+        Assert.NotNull(MaintenanceAddressCheck.Judge(anonymous with { Install = new() { Disk = "/dev/sda" } }, blank).OtherAtLease);
     }
 
     [Fact]

@@ -46,7 +46,7 @@ public sealed class KernelArgumentMaskTests
         var seen = UpgradePlannerTests.Seen(desired, Boot(Running) with { Uki = false }, "1.11.6");
 
         var action = UpgradePlanner.ForNode(UpgradeStage.AfterConfig, desired.Spec, node, seen, new());
-        var mark = WayBack.CreateMark(UpgradeStage.AfterConfig, desired.Spec, node, seen, new());
+        var mark = RollbackRules.CreateMark(UpgradeStage.AfterConfig, desired.Spec, node, seen, new());
 
         AssertMasked(Assert.Single(action!.Changes).After);
         Assert.Equal(BootedSystem.Hash(["own.token=***"]), mark.Arguments);

@@ -67,7 +67,7 @@ public sealed class FilterReaderTests : IDisposable
         node.ClockLag = TimeSpan.FromSeconds(30);
         Assert.True((await ReadAsync(node, _world.Time.GetUtcNow() - TimeSpan.FromSeconds(20))).Healthy);
 
-        var (file, now) = await TimedStatus.ReadAsync(node, _world.Time.GetUtcNow(), TestContext.Current.CancellationToken);
+        var (file, now) = await FilterStatusReading.ReadAsync(node, _world.Time.GetUtcNow(), TestContext.Current.CancellationToken);
 
         Assert.Contains("20 s old", FilterJudge.DescribeProblem(file, now, out _), StringComparison.Ordinal);
     }

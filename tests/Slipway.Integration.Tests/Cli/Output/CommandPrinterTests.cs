@@ -54,7 +54,10 @@ public sealed class CommandPrinterTests
 
         var text = printer.Complete("run 'slipway up' or: slipway up (it asks)");
 
-        Assert.Equal(["run", $"'{command}'", "or:", command, "(it", "asks)"], Narrow.Wrap(CommandPrinter.KeepWhole(text), 0, width: 1));
+        Assert.Equal(
+            ["run", $"'{command}'", "or:", command, "(it", "asks)"],
+            TextWrapping.Wrap(CommandPrinter.KeepWhole(text), 0, width: 1)
+        );
         Assert.Equal(text, printer.Complete(text));
     }
 

@@ -19,7 +19,7 @@ namespace Slipway.Integration.Tests.Cli.Serving;
 /// <summary>
 /// The daemon's log, page and records show no secret. They hide fingerprints too, which an operator must read from the machine's console.
 /// </summary>
-public sealed class DaemonRedactionTests : DaemonTests
+public sealed class DaemonRedactionTests : DaemonTestBase
 {
     private const string Secret = "hunter-22";
     private const string Fingerprint = "8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A=";
@@ -83,9 +83,9 @@ public sealed class DaemonRedactionTests : DaemonTests
     [Fact]
     public void A_failover_masks_its_log()
     {
-        var log = new RecordedLog<Announcer>();
+        var log = new RecordedLog<ValidatorEventPublisher>();
 
-        new Announcer(webhook: null, new DriftMetrics().Failovers, _redactor, new CommandPrinter(), log).Warn(Secret);
+        new ValidatorEventPublisher(webhook: null, new DriftMetrics().Failovers, _redactor, new CommandPrinter(), log).Warn(Secret);
 
         Assert.Equal([Sensitive.Mask], log.Lines);
     }

@@ -60,7 +60,7 @@ public sealed class PairPageTests
     [Fact]
     public async Task A_daemon_without_keys_says_that_it_cannot_fail_over()
     {
-        var pair = await PairHistory.ReadAsync(s_main, null, TestContext.Current.CancellationToken);
+        var pair = await FailoverStatus.ReadAsync(s_main, null, TestContext.Current.CancellationToken);
 
         Assert.Matches("not seen<.*No failover now: this daemon does not have the cluster", Render(s_holder with { Role = null }, pair));
     }
@@ -106,7 +106,7 @@ public sealed class PairPageTests
             StringComparison.Ordinal
         );
 
-    private static string Render(ValidatorReport report, PairHistory pair, bool? audits = false)
+    private static string Render(ValidatorReport report, FailoverStatus pair, bool? audits = false)
     {
         var status = new ClusterStatus
         {

@@ -79,13 +79,19 @@ public sealed class WebhookTests
         redactor.Register(new Sensitive(_secret));
 
         var bodies = await DeliverAsync(200, webhook =>
-            new Announcer(webhook, new DriftMetrics().Failovers, redactor, new(), NullLogger<Announcer>.Instance).Send("one", News(_secret))
+            new ValidatorEventPublisher(
+                webhook,
+                new DriftMetrics().Failovers,
+                redactor,
+                new(),
+                NullLogger<ValidatorEventPublisher>.Instance
+            ).Send("one", News(_secret))
         );
 
         Assert.Equal(WebhookBody.Write("one", News(Sensitive.Mask), new()), Assert.Single(bodies));
     }
 
-    private static ValidatorNews News(string text) => new(NewsKind.NeedsPerson, "main", text);
+    private static ValidatorNotification News(string text) => new(ValidatorNotificationKind.NeedsPerson, "main", text);
 
     /// <summary>This method posts one more message, and returns all calls that came before it.</summary>
     private async Task<List<string>> DeliverAsync(int status, Action<Webhook> post)

@@ -10,7 +10,7 @@ public sealed class EtcdRuleTests
     {
         using var bench = new NodeBench("v1.12.6");
         bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
-        await bench.Until(() => bench.Node.Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Node.Api == NodeApiMode.Cluster);
         Refused(bench.Node, RefusalCode.FailedPrecondition, "not available yet");
     }
 

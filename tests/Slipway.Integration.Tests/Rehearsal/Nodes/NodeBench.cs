@@ -60,7 +60,7 @@ internal sealed class NodeBench : IDisposable
     {
         node.Apply(config, ApplyMode.Auto, dryRun: false, trial: null, admin: false);
         await Until(() =>
-            node.Api == ApiPresence.Cluster
+            node.Api == NodeApiMode.Cluster
             && node.Services.Any(service => service.Id == "kubelet" && service.IsUp)
             && node.Disk.IsInstalled
         );

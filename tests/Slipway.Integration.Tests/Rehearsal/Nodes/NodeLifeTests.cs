@@ -15,7 +15,7 @@ public sealed class NodeLifeTests
         using var bench = new NodeBench(talos);
         Assert.Equal(MachineStage.Maintenance, bench.Node.Stage);
         await bench.Configure(bench.Node, ConfigText.ControlPlane("n1"));
-        await bench.Until(() => bench.Count(LedgerKind.Booted) == boots && bench.Node.Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Count(LedgerKind.Booted) == boots && bench.Node.Api == NodeApiMode.Cluster);
         Assert.Equal(1, bench.Count(LedgerKind.Installed));
         Assert.Equal(MachineStage.Booting, bench.Node.Stage);
         Assert.Equal(boots, bench.Ledger.Where(entry => entry.Kind == LedgerKind.Booted).Select(entry => entry.Detail).Distinct().Count());
@@ -86,7 +86,7 @@ public sealed class NodeLifeTests
     {
         using var bench = new NodeBench("v1.14.0");
         bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
-        await bench.Until(() => bench.Node.Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Node.Api == NodeApiMode.Cluster);
         Assert.False(bench.Node.Disk.IsInstalled);
         Assert.Equal(1, bench.Count(LedgerKind.Booted));
     }
@@ -97,10 +97,10 @@ public sealed class NodeLifeTests
         using var bench = new NodeBench("v1.12.6", 2);
         bench.Node.Apply(ConfigText.Worker("n1"), ApplyMode.Auto, false, null, admin: false);
         await bench.Pass(TimeSpan.FromMinutes(15));
-        Assert.Equal(ApiPresence.Away, bench.Node.Api);
+        Assert.Equal(NodeApiMode.Away, bench.Node.Api);
         await bench.Configure(bench.Nodes[1], ConfigText.ControlPlane("n2"));
         await bench.Until(() => bench.Node.Stage == MachineStage.Running);
-        Assert.Equal(ApiPresence.Cluster, bench.Node.Api);
+        Assert.Equal(NodeApiMode.Cluster, bench.Node.Api);
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class NodeLifeTests
     {
         using var bench = new NodeBench("v1.12.6", 1, new Fault { Kind = FaultKind.DiskFull, Node = "n1" });
         bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
-        await bench.Until(() => bench.Count(LedgerKind.InstallFailed) == 1 && bench.Node.Api == ApiPresence.Maintenance);
+        await bench.Until(() => bench.Count(LedgerKind.InstallFailed) == 1 && bench.Node.Api == NodeApiMode.Maintenance);
         Assert.False(bench.Node.Disk.IsInstalled);
     }
 
@@ -182,7 +182,7 @@ public sealed class NodeLifeTests
         using var bench = new NodeBench("v1.12.6", 1, new Fault { Kind = FaultKind.NeverBack, Node = "n1" });
         bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
         await bench.Pass(TimeSpan.FromHours(3));
-        Assert.Equal(ApiPresence.Away, bench.Node.Api);
+        Assert.Equal(NodeApiMode.Away, bench.Node.Api);
         Assert.Equal(1, bench.Count(LedgerKind.Booted));
     }
 
@@ -207,10 +207,10 @@ public sealed class NodeLifeTests
         using var bench = new NodeBench("v1.12.6");
         await bench.Configure(bench.Node, ConfigText.ControlPlane("n1"));
         bench.Node.Reset(graceful: false, reboot: true, ["STATE", "EPHEMERAL"]);
-        await bench.Until(() => bench.Node.Api == ApiPresence.Maintenance);
+        await bench.Until(() => bench.Node.Api == NodeApiMode.Maintenance);
         Assert.True(bench.Node.Disk.IsInstalled);
         bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
-        await bench.Until(() => bench.Node.Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Node.Api == NodeApiMode.Cluster);
         Assert.Equal(1, bench.Count(LedgerKind.Installed));
     }
 }

@@ -24,7 +24,7 @@ public sealed class UserVolumeTests
             + Write("UserVolumeConfig", "b", provisioning);
 
         await bench.Configure(bench.Node, ConfigText.ControlPlane("n1", documents: documents));
-        await bench.Until(() => bench.Node.Booted.IsInstalled && bench.Node.Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Node.Booted.IsInstalled && bench.Node.Api == NodeApiMode.Cluster);
 
         var mounts = bench.Node.List("runtime", ResourceTypes.MountStatus.Name, true);
         Assert.Equal(mounted, string.Join(' ', mounts.Select(mount => mount.Body.Id)));

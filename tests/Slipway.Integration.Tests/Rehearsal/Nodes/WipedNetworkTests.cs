@@ -39,6 +39,6 @@ public sealed class WipedNetworkTests
         bench.Node.Reset(graceful: false, reboot: true, ["STATE", "EPHEMERAL"]);
         await bench.Until(() => bench.Count(LedgerKind.Booted) > boots);
 
-        Assert.Equal(answers ? ApiPresence.Maintenance : ApiPresence.Away, bench.Node.Api);
+        Assert.Equal(answers ? NodeApiMode.Maintenance : NodeApiMode.Away, bench.Node.Api);
     }
 }

@@ -92,7 +92,7 @@ public sealed class ApplyModeTests
         Assert.Contains("somaxconn", await ConfigAsync(bench, "persistent"), StringComparison.Ordinal);
         var boots = Boots(bench);
         await bench.Machine("cp1").RebootAsync(new RebootRequest(), RehearsalBench.Call);
-        await bench.Until(() => Boots(bench) == boots + 1 && bench.Node("cp1").Api == Slipway.Rehearsal.Nodes.ApiPresence.Cluster);
+        await bench.Until(() => Boots(bench) == boots + 1 && bench.Node("cp1").Api == Slipway.Rehearsal.Nodes.NodeApiMode.Cluster);
         Assert.Contains("somaxconn", await ConfigAsync(bench, "v1alpha1"), StringComparison.Ordinal);
     }
 

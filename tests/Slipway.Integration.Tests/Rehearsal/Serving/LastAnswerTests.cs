@@ -14,7 +14,7 @@ public sealed class LastAnswerTests
     {
         await using var bench = await RehearsalBench.StartAsync("v1.12.6");
         var installed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        bench.Node("cp1").ApiChanged += node => _ = node.Api == ApiPresence.Cluster && installed.TrySetResult();
+        bench.Node("cp1").ApiChanged += node => _ = node.Api == NodeApiMode.Cluster && installed.TrySetResult();
         var client = new MachineService.MachineServiceClient(
             bench.Connect("cp1", new MaintenanceTrust(null), null, stream => new SlowReader(stream, installed.Task))
         );
@@ -41,7 +41,7 @@ public sealed class LastAnswerTests
         var bytes = Convert.FromHexString(string.Concat((Before + last).Split(' ')));
         for (var size = 1; size <= bytes.Length; size++)
         {
-            await using var answers = new AnswerWatch(Stream.Null);
+            await using var answers = new ResponseTrackingStream(Stream.Null);
             var sent = answers.WhenSentAsync(streamId: 3);
             foreach (var piece in bytes.Chunk(size))
             {

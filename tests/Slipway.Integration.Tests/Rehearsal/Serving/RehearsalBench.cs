@@ -80,7 +80,7 @@ internal sealed class RehearsalBench : IAsyncDisposable
         await Maintenance(name).ApplyConfigurationAsync(Apply(config, ApplyConfigurationRequest.Types.Mode.Auto), Call);
         var node = Node(name);
         await Until(() =>
-            node.Api == ApiPresence.Cluster
+            node.Api == NodeApiMode.Cluster
             && node.Disk.IsInstalled
             && node.Install is InstallPhase.None or InstallPhase.Installed
             && node.Services.Any(service => service.Id == "kubelet" && service.IsUp)

@@ -208,7 +208,7 @@ public sealed class StreamTests
         await bench.ConfigureAsync("cp1", bench.ControlPlaneConfig("cp1"));
         var before = await BootIdAsync();
         await bench.Machine("cp1").RebootAsync(new RebootRequest(), RehearsalBench.Call);
-        await bench.Until(() => bench.Node("cp1").BootId != before && bench.Node("cp1").Api == ApiPresence.Cluster);
+        await bench.Until(() => bench.Node("cp1").BootId != before && bench.Node("cp1").Api == NodeApiMode.Cluster);
         Assert.NotEqual(before, await BootIdAsync());
 
         async Task<string> BootIdAsync()

@@ -34,7 +34,9 @@ public sealed class ControlPlaneImpostorTests
     [MemberData(nameof(Configs))]
     public async Task Who_cannot_show_the_ca_key_gets_no_config(string config)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured().With(CosiKinds.MachineConfig, "v1alpha1", config));
+        await using var server = await FakeTalosServer.StartAsync(
+            ScriptedNode.Configured().With(CosiKinds.MachineConfig, "v1alpha1", config)
+        );
         await using var fleet = new FleetOf(server.Port);
 
         foreach (var request in new[] { Request, Request with { DryRun = true }, Request with { Mode = ApplyMode.Try } })
@@ -50,7 +52,7 @@ public sealed class ControlPlaneImpostorTests
     [Fact]
     public async Task Who_takes_the_address_after_the_key_was_shown_is_not_spoken_to()
     {
-        var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         var identity = TlsIdentity.FromPem(TestPki.Cluster.EcdsaClient("os:admin"), "the test");
         var credentials = TalosCredentials.Cluster(TestPki.Cluster.Ca.Certificate, identity, TestPki.Time);
         using var connection = TestChannels.Patient.Connect(
@@ -68,7 +70,7 @@ public sealed class ControlPlaneImpostorTests
         await new SystemApi(connection).VersionAsync(Cancel);
         await server.DisposeAsync();
 
-        await using var impostor = await FakeTalosServer.StartAsync(FakeNode.Configured(), server.Port);
+        await using var impostor = await FakeTalosServer.StartAsync(ScriptedNode.Configured(), server.Port);
         for (var attempt = 0; attempt < 2; attempt++)
         {
             var error = await Assert.ThrowsAsync<SlipwayException>(() => new SystemApi(connection).VersionAsync(Cancel));

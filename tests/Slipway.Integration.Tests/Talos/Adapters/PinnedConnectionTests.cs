@@ -21,7 +21,7 @@ public sealed class PinnedConnectionTests
     [InlineData(true)]
     public async Task A_connection_that_may_carry_keys_never_reconnects_to_another_machine(bool isEndpoint)
     {
-        var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         var identity = TestPki.Cluster.Ed25519Client("os:admin");
         var credentials = new ClientCredentials(TestPki.Time, TestPki.Cluster.Ca.Certificate, () => identity);
         var routes = new RouteFinder(TalosEndpoints.None, credentials, TestChannels.Patient);
@@ -30,7 +30,7 @@ public sealed class PinnedConnectionTests
         using var connection = isEndpoint ? routes.Connect(new(node.Address, node.Port)) : await connections.ToControlPlaneAsync(Cancel);
         await new SystemApi(connection).VersionAsync(Cancel);
         await server.DisposeAsync();
-        await using var other = await FakeTalosServer.StartAsync(FakeNode.Configured(), server.Port);
+        await using var other = await FakeTalosServer.StartAsync(ScriptedNode.Configured(), server.Port);
 
         // The first call may only notice that the old connection is closed.
         await Assert.ThrowsAsync<SlipwayException>(() => new SystemApi(connection).VersionAsync(Cancel));
@@ -43,11 +43,11 @@ public sealed class PinnedConnectionTests
     [Fact]
     public async Task A_stream_checks_the_fingerprint_of_a_blank_machine_again()
     {
-        var machine = FakeNode.InMaintenance();
+        var machine = ScriptedNode.InMaintenance();
         await using var server = await FakeTalosServer.StartAsync(machine);
         await using var fleet = new FleetOf(server.Port, fingerprint: SpkiFingerprint.Compute(machine.Tls.Identity.Chain[0]));
         await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
-        machine.Tls = FakeNode.InMaintenance().Tls;
+        machine.Tls = ScriptedNode.InMaintenance().Tls;
 
         var error = await Assert.ThrowsAsync<SlipwayException>(async () =>
             await fleet.Node.LogAsync("apid", past: 1, follow: false, Cancel).AnyAsync(Cancel)
@@ -59,7 +59,7 @@ public sealed class PinnedConnectionTests
     [Fact]
     public async Task A_blank_machine_gets_no_config_without_a_fingerprint()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.InMaintenance());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.InMaintenance());
         await using var fleet = new FleetOf(server.Port);
         var request = new ApplyRequest(new Sensitive("all CA keys"), ApplyMode.Auto, Maintenance: true);
 
@@ -80,7 +80,7 @@ public sealed class PinnedConnectionTests
     [Fact]
     public async Task Warnings_and_errors_of_a_node_do_not_repeat_the_secrets_of_its_config()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
         // The fake node always warns with these words.
         var request = new ApplyRequest(new Sensitive("machine: {token: old field}"), ApplyMode.Auto, Maintenance: false);

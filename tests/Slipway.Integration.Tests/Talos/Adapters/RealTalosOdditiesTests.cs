@@ -23,7 +23,7 @@ public sealed class RealTalosOdditiesTests
     [Fact]
     public async Task Doctor_fails_the_recorded_volumes_with_Talos_reason_and_one_that_is_ready_but_not_mounted()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         foreach (var volume in Recordings.Read("worker", "volumestatus"))
         {
             node.With(CosiKinds.VolumeStatus, volume.Metadata("id"), volume.GetProperty("spec").GetRawText());
@@ -50,7 +50,7 @@ public sealed class RealTalosOdditiesTests
     [Fact]
     public async Task A_loop_device_is_no_disk_and_a_CD_drive_cannot_be_written()
     {
-        var node = FakeNode.InMaintenance();
+        var node = ScriptedNode.InMaintenance();
         node.Disks =
         [
             new Disk { DeviceName = "/dev/loop0", Readonly = true },

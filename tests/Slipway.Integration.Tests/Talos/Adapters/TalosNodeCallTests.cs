@@ -27,7 +27,7 @@ public sealed class TalosNodeCallTests
     [InlineData(StatusCode.PermissionDenied, "controlplane", FailureReason.PermissionDenied)]
     public async Task What_a_node_says_to_bootstrap_becomes_a_reason(StatusCode code, string type, FailureReason reason)
     {
-        var node = FakeNode.Configured().With(CosiKinds.MachineType, type);
+        var node = ScriptedNode.Configured().With(CosiKinds.MachineType, type);
         node.Outcome = new Status(code, "told so");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -42,7 +42,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_node_that_does_not_answer_in_time_is_a_timeout_and_the_next_call_has_a_new_connection()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
         await fleet.Node.BootstrapEtcdAsync(Cancel).WaitAsync(Limit, Cancel);
@@ -59,7 +59,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task Cancelling_is_a_cancellation_and_not_a_failure()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Stall = new TaskCompletionSource();
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -74,7 +74,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_config_goes_to_a_node_in_maintenance_mode_whole_and_with_its_mode()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.InMaintenance());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.InMaintenance());
         await using var fleet = new FleetOf(server.Port);
 
         var outcome = await fleet.Node.ApplyConfigurationAsync(
@@ -99,7 +99,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_config_goes_to_the_key_that_was_identified_or_to_nobody()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.InMaintenance());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.InMaintenance());
         await using var fleet = new FleetOf(server.Port);
         var seen = await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel);
         var (calls, request) = (
@@ -108,7 +108,7 @@ public sealed class TalosNodeCallTests
         );
 
         // Between the question and the config somebody else took the address.
-        server.Node.Tls = FakeNode.InMaintenance().Tls;
+        server.Node.Tls = ScriptedNode.InMaintenance().Tls;
         var error = await Assert.ThrowsAsync<SlipwayException>(() => fleet.Node.ApplyConfigurationAsync(request, Cancel));
 
         Assert.Equal(FailureReason.UntrustedPeer, error.Reason);
@@ -119,7 +119,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_node_whose_file_has_no_end_is_not_asked_for_the_next()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => fleet.Node.ReadFilesAsync(["/endless"], Cancel));
@@ -131,7 +131,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_message_over_the_limit_is_not_taken()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => fleet.Node.ReadLinesAsync("/huge", _ => { }, Cancel));
@@ -143,7 +143,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_log_is_read_to_its_end_however_long_it_is()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
         var lines = 0;
 
@@ -155,7 +155,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_dry_run_reboots_nothing()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
 
         var outcome = await fleet.Node.ApplyConfigurationAsync(
@@ -170,7 +170,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_config_that_is_refused_tells_why()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Outcome = new Status(StatusCode.InvalidArgument, "unknown keys found");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -187,7 +187,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task Members_of_etcd_have_their_ids_as_etcdctl_prints_them()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
 
         var member = Assert.Single(await fleet.Node.EtcdMembersAsync(local: true, Cancel));
@@ -198,7 +198,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task The_stage_is_followed_until_the_connection_ends()
     {
-        var node = FakeNode
+        var node = ScriptedNode
             .Configured()
             .With(CosiKinds.MachineStatus, "stage: shutting down\nstatus:\n    ready: true\n    unmetConditions: []\n");
         var server = await FakeTalosServer.StartAsync(node);
@@ -217,7 +217,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task The_stage_of_a_node_in_maintenance_mode_is_followed_too()
     {
-        var node = FakeNode.InMaintenance().With(CosiKinds.MachineStatus, "stage: maintenance\nstatus:\n    ready: true\n");
+        var node = ScriptedNode.InMaintenance().With(CosiKinds.MachineStatus, "stage: maintenance\nstatus:\n    ready: true\n");
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
         NodeStage? seen = null;
@@ -234,7 +234,7 @@ public sealed class TalosNodeCallTests
     [Fact]
     public async Task A_call_to_the_nodes_own_address_names_no_node()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var fleet = new FleetOf(server.Port);
 
         await fleet.Node.RebootAsync(Cancel);

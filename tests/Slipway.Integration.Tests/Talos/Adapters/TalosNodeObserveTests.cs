@@ -24,7 +24,7 @@ public sealed class TalosNodeObserveTests
     [InlineData(false)]
     public async Task A_configured_node_tells_everything_to_either_kind_of_key(bool ed25519)
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()));
         await using var fleet = new FleetOf(
             server.Port,
             ed25519 ? TestPki.Cluster.Ed25519Client("os:admin") : TestPki.Cluster.EcdsaClient("os:admin")
@@ -63,7 +63,7 @@ public sealed class TalosNodeObserveTests
     public async Task What_keeps_an_install_from_its_end_is_told_in_every_phase(string yaml, string? problem)
     {
         await using var server = await FakeTalosServer.StartAsync(
-            Complete(FakeNode.Configured()).With(CosiKinds.UnattendedInstallStatus, yaml)
+            Complete(ScriptedNode.Configured()).With(CosiKinds.UnattendedInstallStatus, yaml)
         );
         await using var fleet = new FleetOf(server.Port);
 
@@ -73,7 +73,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task A_field_that_is_absent_from_a_resource_that_is_there_is_false_or_zero()
     {
-        var node = Complete(FakeNode.Configured())
+        var node = Complete(ScriptedNode.Configured())
             .With(CosiKinds.SecurityState, "secureBoot: false\n")
             .With(CosiKinds.UnattendedInstallStatus, "image: installer:v1.14.0\n");
         await using var server = await FakeTalosServer.StartAsync(node);
@@ -93,7 +93,7 @@ public sealed class TalosNodeObserveTests
     public async Task A_node_with_a_config_that_nobody_can_read_was_not_looked_at(int times, string part, string told)
     {
         var config = "machine: " + string.Concat(Enumerable.Repeat(part, times));
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured(), config));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured(), config));
         await using var fleet = new FleetOf(server.Port);
 
         await AssertAwayAsync(fleet, FailureReason.UntrustedPeer, told);
@@ -102,7 +102,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task A_glance_asks_for_two_things_only()
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()));
         await using var fleet = new FleetOf(server.Port);
 
         var seen = await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel);
@@ -117,7 +117,7 @@ public sealed class TalosNodeObserveTests
     [InlineData(null)]
     public async Task A_node_in_maintenance_mode_is_known_by_its_fingerprint_in_both_generations(string? version)
     {
-        var node = Complete(FakeNode.InMaintenance())
+        var node = Complete(ScriptedNode.InMaintenance())
             .With(CosiKinds.MachineStatus, "stage: maintenance\nstatus:\n    ready: true\n    unmetConditions: []\n");
         node.Version = version;
         node.With(CosiKinds.Version, "version: v1.12.4\n");
@@ -138,7 +138,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task A_node_in_maintenance_mode_with_another_fingerprint_is_not_believed()
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.InMaintenance()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.InMaintenance()));
         await using var fleet = new FleetOf(server.Port, fingerprint: Convert.ToBase64String(new byte[32]));
 
         await AssertAwayAsync(fleet, FailureReason.UntrustedPeer, "fingerprint");
@@ -152,7 +152,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task The_fingerprint_of_another_clusters_node_is_nobodys_to_confirm()
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured(TestPki.Stranger)));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured(TestPki.Stranger)));
         await using var fleet = new FleetOf(server.Port, fingerprint: Convert.ToBase64String(new byte[32]));
 
         var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
@@ -165,7 +165,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task A_node_of_another_cluster_is_the_wrong_node()
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured(TestPki.Stranger)));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured(TestPki.Stranger)));
         await using var fleet = new FleetOf(server.Port);
 
         await AssertAwayAsync(fleet, FailureReason.WrongNode, "another cluster");
@@ -176,7 +176,7 @@ public sealed class TalosNodeObserveTests
     [InlineData(false)]
     public async Task A_node_that_refuses_our_certificate_says_so_with_either_kind_of_key(bool ed25519)
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()));
         await using var fleet = new FleetOf(
             server.Port,
             ed25519 ? TestPki.Stranger.Ed25519Client("os:admin") : TestPki.Stranger.EcdsaClient("os:admin")
@@ -190,7 +190,7 @@ public sealed class TalosNodeObserveTests
     [InlineData(false)]
     public async Task A_clock_of_ours_that_is_ahead_is_told_as_such(bool ed25519)
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()));
         var (ca, ahead) = (TestPki.Cluster.Ca, TestPki.Now.AddHours(2));
         await using var fleet = new FleetOf(
             server.Port,
@@ -207,7 +207,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task Nobody_at_the_address_is_an_observation()
     {
-        var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await server.DisposeAsync();
         await using var fleet = new FleetOf(server.Port);
 
@@ -219,7 +219,7 @@ public sealed class TalosNodeObserveTests
     [InlineData(false)]
     public async Task A_connection_that_is_cut_is_an_observation(bool ed25519)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         server.Node.CutsConnections = true;
         await using var fleet = new FleetOf(
             server.Port,
@@ -232,17 +232,17 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task The_same_node_is_followed_from_maintenance_into_the_cluster_and_back()
     {
-        var first = await FakeTalosServer.StartAsync(Complete(FakeNode.InMaintenance()));
+        var first = await FakeTalosServer.StartAsync(Complete(ScriptedNode.InMaintenance()));
         await using var fleet = new FleetOf(first.Port);
         var modes = new List<NodeMode> { (await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel)).Mode };
         await first.DisposeAsync();
 
-        var second = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()), first.Port);
+        var second = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()), first.Port);
         modes.Add((await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel)).Mode);
         await second.DisposeAsync();
         modes.Add((await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel)).Mode);
 
-        await using var third = await FakeTalosServer.StartAsync(Complete(FakeNode.InMaintenance()), first.Port);
+        await using var third = await FakeTalosServer.StartAsync(Complete(ScriptedNode.InMaintenance()), first.Port);
         modes.Add((await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel)).Mode);
 
         Assert.Equal([NodeMode.Maintenance, NodeMode.Configured, NodeMode.Unreachable, NodeMode.Maintenance], modes);
@@ -251,7 +251,7 @@ public sealed class TalosNodeObserveTests
     [Fact]
     public async Task Observing_often_uses_one_connection()
     {
-        await using var server = await FakeTalosServer.StartAsync(Complete(FakeNode.Configured()));
+        await using var server = await FakeTalosServer.StartAsync(Complete(ScriptedNode.Configured()));
         await using var fleet = new FleetOf(server.Port);
 
         for (var i = 0; i < 5; i++)
@@ -272,7 +272,7 @@ public sealed class TalosNodeObserveTests
         Assert.Equal(reason, seen.Failure.Reason);
     }
 
-    private static FakeNode Complete(FakeNode node, string config = Config)
+    private static ScriptedNode Complete(ScriptedNode node, string config = Config)
     {
         node.Disks =
         [

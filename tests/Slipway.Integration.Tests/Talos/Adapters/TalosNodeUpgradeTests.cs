@@ -20,7 +20,7 @@ public sealed class TalosNodeUpgradeTests
     [InlineData("upgrade is not supported in container mode", FailureReason.Rejected)]
     public async Task Only_a_running_installer_is_a_refusal_to_wait_out(string refusal, FailureReason reason)
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Outcome = new Status(StatusCode.FailedPrecondition, refusal);
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
@@ -42,7 +42,7 @@ public sealed class TalosNodeUpgradeTests
     [InlineData("worker", "kubelet", "Running", false)]
     public async Task Only_a_control_plane_without_a_running_etcd_is_forced(string type, string service, string state, bool isForced)
     {
-        var node = FakeNode.Configured().With(CosiKinds.MachineType, type);
+        var node = ScriptedNode.Configured().With(CosiKinds.MachineType, type);
         node.Services.Add(new ServiceInfo { Id = service, State = state });
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);

@@ -18,7 +18,7 @@ public sealed class ApiTests
     [Fact]
     public async Task A_node_behind_an_endpoint_is_named_once_and_never_in_the_plural()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server, node: "10.0.0.21");
 
         await new SystemApi(connection).VersionAsync(Cancel);
@@ -32,7 +32,7 @@ public sealed class ApiTests
     [Fact]
     public async Task Events_are_known_by_what_follows_the_slash_and_the_greeting_is_left_out()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.Events =
         [
             new Event(),
@@ -60,7 +60,7 @@ public sealed class ApiTests
     [InlineData(20, 20)]
     public async Task All_old_lines_of_a_log_are_asked_for_by_minus_one(int? lines, int wire)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
 
         var text = new StringBuilder();
@@ -76,7 +76,7 @@ public sealed class ApiTests
     [Fact]
     public async Task An_installer_that_fails_is_a_failure_though_its_call_ends_well()
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node.ExitCode = 3;
         await using var server = await FakeTalosServer.StartAsync(node);
         using var connection = Connect(server);
@@ -94,7 +94,7 @@ public sealed class ApiTests
     [Fact]
     public async Task A_reboot_remembers_the_boot_before_it()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
 
         Assert.Equal(new RebootTicket("actor-1", "boot-7"), await new LifecycleApi(connection).RebootAsync(powerCycle: false, Cancel));
@@ -103,7 +103,7 @@ public sealed class ApiTests
     [Fact]
     public async Task A_file_that_is_not_there_is_not_found()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => new FilesApi(connection).ReadTextAsync("/none", Cancel));
@@ -137,7 +137,7 @@ public sealed class ApiTests
     [Fact]
     public async Task A_kernel_log_that_ends_with_an_error_in_its_metadata_is_not_taken_for_complete()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(async () =>
@@ -152,7 +152,7 @@ public sealed class ApiTests
     [InlineData(true, 60)]
     public async Task Only_a_log_that_is_followed_may_take_longer_than_a_file(bool follow, int minutes)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         using var connection = Connect(server);
         var services = new ServicesApi(connection);
         var before = DateTime.UtcNow;

@@ -107,7 +107,7 @@ public sealed class EtcdTests(SharedControlPlanes planes)
         };
         await new LifecycleApi(plane.Admin).ResetAsync(wipe, Cancel);
         await plane.Bench.Until(() =>
-            plane.Count(LedgerKind.Booted) == boots + 1 && plane.Node is { Api: ApiPresence.Cluster, WaitsForEtcd: true }
+            plane.Count(LedgerKind.Booted) == boots + 1 && plane.Node is { Api: NodeApiMode.Cluster, WaitsForEtcd: true }
         );
         await ControlPlane.Refused(FailureReason.PermissionDenied, () => new EtcdApi(plane.Reader).RecoverAsync(snapshot, Cancel));
 

@@ -61,7 +61,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task An_address_that_drops_packets_is_tried_once_and_not_for_each_call()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == Worker ? LoopbackProxy.Silent : host };
         // The silent address gets a head start of about a third of this time, which the test has to sit out.
         await using var fleet = CreateFleet(proxy, TimeSpan.FromSeconds(30), server);
@@ -79,8 +79,8 @@ public sealed class EndpointTests
     [Fact]
     public async Task The_next_endpoint_takes_over_when_one_goes_away()
     {
-        var first = await FakeTalosServer.StartAsync(FakeNode.Configured());
-        await using var second = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        var first = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
+        await using var second = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == Worker ? null : host };
         await using var fleet = CreateFleet(proxy, first, second);
         second.Node.CutsConnections = true;
@@ -95,7 +95,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task An_endpoint_without_the_CA_key_gets_no_call_to_forward()
     {
-        var impostor = FakeNode.Configured().With(CosiKinds.MachineConfig, "v1alpha1", TestPki.MachineConfig(key: null));
+        var impostor = ScriptedNode.Configured().With(CosiKinds.MachineConfig, "v1alpha1", TestPki.MachineConfig(key: null));
         await using var server = await FakeTalosServer.StartAsync(impostor);
         await using var proxy = new LoopbackProxy { Route = host => host == Worker ? null : host };
         await using var fleet = CreateFleet(proxy, server);
@@ -109,7 +109,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task An_endpoint_does_not_stand_in_for_a_tunnel_that_is_down()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == "127.0.0.2" ? null : host };
         await using var fleet = CreateFleet(proxy, server);
 
@@ -123,7 +123,7 @@ public sealed class EndpointTests
     [InlineData("dial tcp 192.0.2.21:50000: connect: no route to host", "cannot reach it: Unavailable: dial tcp")]
     public async Task A_node_out_of_reach_is_reported_with_both_routes(string detail, string expected)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == Worker ? null : host };
         await using var fleet = CreateFleet(proxy, server);
         server.Node.ForwardingFailure = new Status(StatusCode.Unavailable, detail);
@@ -138,7 +138,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task A_survey_asks_all_nodes_over_one_connection()
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == "127.0.0.1" ? host : null };
         await using var fleet = CreateFleet(proxy, server);
 
@@ -154,7 +154,7 @@ public sealed class EndpointTests
     [InlineData(false)]
     public async Task A_survey_leaves_out_what_an_impostor_or_a_failing_endpoint_is_asked(bool isImpostor)
     {
-        var node = FakeNode.Configured();
+        var node = ScriptedNode.Configured();
         node = isImpostor ? node.With(CosiKinds.MachineConfig, "v1alpha1", TestPki.MachineConfig(key: null)) : node;
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var proxy = new LoopbackProxy { Route = host => host == "127.0.0.1" ? host : null };

@@ -51,7 +51,7 @@ public sealed class ProxyTests
     [InlineData("socks5", "cp1.example")]
     public async Task A_blank_machine_is_reached_through_a_proxy_with_a_login(string scheme, string host)
     {
-        await using var server = await FakeTalosServer.StartAsync(FakeNode.InMaintenance());
+        await using var server = await FakeTalosServer.StartAsync(ScriptedNode.InMaintenance());
         await using var proxy = new LoopbackProxy { Login = $"ops:{s_password}", Route = _ => "127.0.0.1" };
 
         await AskAsync(proxy.Url(scheme), host, server.Port);

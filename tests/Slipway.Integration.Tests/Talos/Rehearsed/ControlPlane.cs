@@ -96,7 +96,7 @@ internal sealed class ControlPlane : IAsyncDisposable
 
     /// <summary>Until the node has booted once more than <paramref name="boots"/> times and its API answers.</summary>
     public Task BackAfter(int boots) =>
-        Bench.Until(() => Count(LedgerKind.Booted) == boots + 1 && Node is { Api: ApiPresence.Cluster, Stage: MachineStage.Running });
+        Bench.Until(() => Count(LedgerKind.Booted) == boots + 1 && Node is { Api: NodeApiMode.Cluster, Stage: MachineStage.Running });
 
     public async ValueTask DisposeAsync()
     {

@@ -3,7 +3,7 @@ using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Integration.Tests.Talos.Server;
 
-internal sealed class FakeLifecycle(FakeNode node) : LifecycleService.LifecycleServiceBase
+internal sealed class FakeLifecycle(ScriptedNode node) : LifecycleService.LifecycleServiceBase
 {
     public override async Task Upgrade(
         LifecycleServiceUpgradeRequest request,

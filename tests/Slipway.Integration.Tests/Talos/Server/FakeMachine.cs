@@ -6,7 +6,7 @@ using Data = Slipway.Talos.Wire.Common.Data;
 
 namespace Slipway.Integration.Tests.Talos.Server;
 
-internal sealed class FakeMachine(FakeNode node) : MachineService.MachineServiceBase
+internal sealed class FakeMachine(ScriptedNode node) : MachineService.MachineServiceBase
 {
     public override Task<VersionResponse> Version(Empty request, ServerCallContext context)
     {

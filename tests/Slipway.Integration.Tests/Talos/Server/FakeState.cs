@@ -3,7 +3,7 @@ using Slipway.Talos.Wire.Cosi;
 
 namespace Slipway.Integration.Tests.Talos.Server;
 
-internal sealed class FakeState(FakeNode node) : State.StateBase
+internal sealed class FakeState(ScriptedNode node) : State.StateBase
 {
     public override Task<GetResponse> Get(GetRequest request, ServerCallContext context) =>
         node.Resources.TryGetValue((request.Type, request.Id), out var found)

@@ -16,16 +16,16 @@ internal sealed class FakeTalosServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    private FakeTalosServer(WebApplication app, FakeNode node)
+    private FakeTalosServer(WebApplication app, ScriptedNode node)
     {
         (_app, Node) = (app, node);
     }
 
-    public FakeNode Node { get; }
+    public ScriptedNode Node { get; }
 
     public int Port { get; private set; }
 
-    public static async Task<FakeTalosServer> StartAsync(FakeNode node, int port = 0)
+    public static async Task<FakeTalosServer> StartAsync(ScriptedNode node, int port = 0)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -53,7 +53,7 @@ internal sealed class FakeTalosServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private static async Task SecureAsync(FakeNode node, ConnectionContext connection, ConnectionDelegate next)
+    private static async Task SecureAsync(ScriptedNode node, ConnectionContext connection, ConnectionDelegate next)
     {
         node.Connections++;
         if (node.CutsConnections)

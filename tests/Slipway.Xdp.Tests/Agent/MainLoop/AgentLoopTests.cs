@@ -88,13 +88,13 @@ public sealed class AgentLoopTests : IAsyncDisposable
         await RoundAsync();
         Assert.Equal(FilterMode.Enforce, loop.Status!.Mode);
 
-        var watch = new ConfigWatch(isMissing ? $"{file}.none" : file, new KeptConfig(Kept), time);
+        var watch = new ConfigWatch(isMissing ? $"{file}.none" : file, new FallbackConfig(Kept), time);
         Assert.True(watch.HasChanged());
         Assert.False(watch.HasChanged());
         watch.Keep();
 
         Assert.Equal((FilterMode.Off, true, 0), (watch.Config.Mode, watch.Status.Missing, watch.Status.Findings.Count));
-        Assert.Equal(FilterMode.Off, new KeptConfig(Kept).Read().Config!.Mode);
+        Assert.Equal(FilterMode.Off, new FallbackConfig(Kept).Read().Config!.Mode);
     }
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
             await File.WriteAllTextAsync(Kept, kept, TestContext.Current.CancellationToken);
         }
 
-        var watch = new ConfigWatch(Path.Combine(folder, "xdp.json"), new KeptConfig(Kept), time);
+        var watch = new ConfigWatch(Path.Combine(folder, "xdp.json"), new FallbackConfig(Kept), time);
         Assert.True(watch.HasChanged());
 
         Assert.Equal((FilterMode.Observe, false, 2), (watch.Config.Mode, watch.Status.Missing, watch.Status.Findings.Count));

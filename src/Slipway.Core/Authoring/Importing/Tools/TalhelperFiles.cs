@@ -15,7 +15,7 @@ internal static class TalhelperFiles
         var copy = list?.Copy();
         foreach (var entry in copy.Maps())
         {
-            var expands = !new ForeignMap(entry, "").IsTrue("skipEnvsubst");
+            var expands = !new TrackedYamlMap(entry, "").IsTrue("skipEnvsubst");
             // Talos does not know this key.
             entry.Put("skipEnvsubst", null);
             if (entry.Find(key).Text() is ['@', .. var path])

@@ -7,8 +7,8 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>One entry of nodes in talconfig.yaml, merged with its group (talhelper: pkg/config/nodeconfigs.go).</summary>
 internal sealed class TalhelperNode
 {
-    private readonly ForeignMap _node;
-    private readonly ForeignMap _group;
+    private readonly TrackedYamlMap _node;
+    private readonly TrackedYamlMap _group;
     private readonly ToolDraft _draft;
     private readonly string _hostname;
     private readonly string _name;
@@ -18,7 +18,7 @@ internal sealed class TalhelperNode
     private readonly List<string> _manifests;
     private readonly bool _dropsGroupPatches;
 
-    public TalhelperNode(ForeignMap node, ForeignMap group, string talos, ToolDraft draft)
+    public TalhelperNode(TrackedYamlMap node, TrackedYamlMap group, string talos, ToolDraft draft)
     {
         _node = node;
         _group = group;
@@ -27,7 +27,7 @@ internal sealed class TalhelperNode
         // Keep an undefined variable in the name, so that validating the spec reports that variable.
         _name = draft.MissingVariables(_hostname.Split('.')[0]).Count > 0 ? _hostname : Hostnames.NodeName(_hostname);
         IsControlPlane = node.IsTrue("controlPlane");
-        var machine = new ForeignMap(Setting("machineSpec") as YamlMappingNode, $"{node.Path}machineSpec.");
+        var machine = new TrackedYamlMap(Setting("machineSpec") as YamlMappingNode, $"{node.Path}machineSpec.");
         SecureBoot = machine.IsTrue("secureboot");
         _platform = machine.Text("mode") ?? "metal";
         var hasDocuments = ToolDraft.IsAtLeast(talos, 12);

@@ -6,13 +6,13 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>Reads talconfig.yaml (talhelper: pkg/config/config.go).</summary>
 internal static class TalhelperSpec
 {
-    public static YamlMappingNode Read(ForeignMap root, ToolDraft draft)
+    public static YamlMappingNode Read(TrackedYamlMap root, ToolDraft draft)
     {
         var name = root.Text("clusterName");
         var talos = ToolDraft.Version(root.Text("talosVersion")) ?? draft.AssumeTalos();
         var imageFactory = root.Map("imageFactory");
         var factory = imageFactory.Text("registryURL") ?? ClusterSpec.PublicFactory;
-        var groups = new Dictionary<bool, ForeignMap> { [true] = root.Map("controlPlane"), [false] = root.Map("worker") };
+        var groups = new Dictionary<bool, TrackedYamlMap> { [true] = root.Map("controlPlane"), [false] = root.Map("worker") };
         var entries = root.Maps("nodes")
             .Select(node => new TalhelperNode(node, groups[node.IsTrue("controlPlane")], talos, draft))
             .ToList();
@@ -50,7 +50,7 @@ internal static class TalhelperSpec
             ("secureBoot", secureBoot ? Tree.True : null)
         );
 
-    private static YamlMappingNode? ReadNetwork(ForeignMap root) =>
+    private static YamlMappingNode? ReadNetwork(TrackedYamlMap root) =>
         Tree.Section(
             ("podCIDRs", root.TakeOver("clusterPodNets")),
             ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
@@ -62,8 +62,8 @@ internal static class TalhelperSpec
     /// in the order all, role, node, so a shared patch moves down to the roles or nodes if a patch there must precede it.
     /// </summary>
     private static (YamlMappingNode? Shared, Func<TalhelperNode, List<string>> OfNode) PlacePatches(
-        ForeignMap root,
-        Dictionary<bool, ForeignMap> groups,
+        TrackedYamlMap root,
+        Dictionary<bool, TrackedYamlMap> groups,
         List<TalhelperNode> entries,
         string talos,
         ToolDraft draft
@@ -103,7 +103,7 @@ internal static class TalhelperSpec
     /// Converts the control plane settings. Talos 1.14 and later reject the v1alpha1 form of a setting together with the document that
     /// replaces it.
     /// </summary>
-    private static List<YamlMappingNode> ControlPlaneSettings(ForeignMap root, string talos, ToolDraft draft)
+    private static List<YamlMappingNode> ControlPlaneSettings(TrackedYamlMap root, string talos, ToolDraft draft)
     {
         var schedules = root.IsTrue("allowSchedulingOnMasters") | root.IsTrue("allowSchedulingOnControlPlanes");
         var names = root.TakeOver("additionalApiServerCertSans");

@@ -34,7 +34,7 @@ internal sealed record ToolConversion(string FileName, string Text, IToolFolder 
         }
 
         var draft = new ToolDraft(Folder, hasVariables: !isTopf, Sops, substitutes, new() { Marks = Marks });
-        var read = new ForeignMap(isTopf ? root : Load(draft.Expand(Text)), "");
+        var read = new TrackedYamlMap(isTopf ? root : Load(draft.Expand(Text)), "");
         var spec = isTopf ? TopfSpec.Read(read, draft) : TalhelperSpec.Read(read, draft);
         ToolNetwork.ReportPlugins(spec, isTopf ? null : read.Map("cniConfig").Text("name"), draft);
         draft.LeaveOutRest(read);

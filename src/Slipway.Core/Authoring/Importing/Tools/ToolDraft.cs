@@ -122,7 +122,7 @@ internal sealed class ToolDraft
         return "";
     }
 
-    public void LeaveOutRest(params IEnumerable<ForeignMap> maps)
+    public void LeaveOutRest(params IEnumerable<TrackedYamlMap> maps)
     {
         foreach (var key in maps.SelectMany(map => map.Left))
         {
@@ -158,7 +158,7 @@ internal sealed class ToolDraft
     /// </summary>
     public Schematic? ReadSchematic(string node, YamlMappingNode? given)
     {
-        var schematic = new ForeignMap(given, "schematic.");
+        var schematic = new TrackedYamlMap(given, "schematic.");
         var custom = schematic.Map("customization");
         var extensions = custom.Map("systemExtensions");
         // Do not sort: the schematic ID that the nodes run depends on the original order.

@@ -7,12 +7,12 @@ namespace Slipway.Core.Importing.Tools;
 /// Finds the patches in topf's folders (topf: pkg/config/patches.go). Plain files are used in place. Templates that only reference values
 /// are filled in; templates with functions or conditions become placeholders.
 /// </summary>
-internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
+internal sealed partial class TopfPatches(TrackedYamlMap root, ToolDraft draft)
 {
     private readonly string _folder = root.Text("patchesDir") ?? ".";
 
     /// <summary>Paths of the patches of one folder, for one node.</summary>
-    public List<string> Find(string name, ForeignMap node)
+    public List<string> Find(string name, TrackedYamlMap node)
     {
         var files = draft.Folder.Files(_folder == "." ? name : $"{_folder}/{name}");
         List<string> paths = [.. files.Select(file => Resolve(file, node)).OfType<string>()];
@@ -25,7 +25,7 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
     }
 
     /// <summary>Returns the path of the patch to use; null for an empty patch, which topf skips and Talos would reject.</summary>
-    private string? Resolve(string file, ForeignMap node)
+    private string? Resolve(string file, TrackedYamlMap node)
     {
         if (draft.Folder.Read(file) is not { } text)
         {
@@ -63,7 +63,7 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
     }
 
     /// <summary>Writes each field as a variable: .Node.Host becomes ${node_host}, and .Data.zone becomes ${zone}.</summary>
-    private PatchTemplate Convert(string file, string text, ForeignMap node)
+    private PatchTemplate Convert(string file, string text, TrackedYamlMap node)
     {
         var template = new PatchTemplate(file, Field().Replace(text, ToReference));
         foreach (var path in Field().Matches(text).Select(field => field.Groups["path"].Value))
@@ -99,12 +99,12 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
             && roots.All(top => top is YamlMappingNode { Children.Count: 0 } or YamlSequenceNode { Children.Count: 0 });
     }
 
-    private string Fill(Match field, ForeignMap node) =>
+    private string Fill(Match field, TrackedYamlMap node) =>
         Value(field.Groups["path"].Value, node).Text() is not { } value || SecretReference().IsMatch(value) ? field.Value
         : field.Groups["quote"].Success ? ScalarWriter.DoubleQuoted(value)
         : value;
 
-    private YamlNode? Value(string path, ForeignMap node) =>
+    private YamlNode? Value(string path, TrackedYamlMap node) =>
         path.Split('.') switch
         {
             ["ClusterName"] => root.TakeOver("clusterName"),
@@ -118,7 +118,7 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
             _ => null,
         };
 
-    private YamlNode? FindLiteralSchematicId(ForeignMap node)
+    private YamlNode? FindLiteralSchematicId(TrackedYamlMap node)
     {
         var id = node.TakeOver("schematicId") ?? root.TakeOver("schematicId");
         var namesFile = id.Text() is ['@', ..];

@@ -11,7 +11,7 @@ internal static class TopfSpec
     public const string OrderNote =
         "shared patches are listed under each node, to keep topf's order: when you add a node, list them there too";
 
-    public static YamlMappingNode Read(ForeignMap root, ToolDraft draft)
+    public static YamlMappingNode Read(TrackedYamlMap root, ToolDraft draft)
     {
         var patches = new TopfPatches(root, draft);
         var nodes = root.Maps("nodes").Select(node => Node.Read(node, patches)).ToList();
@@ -56,7 +56,7 @@ internal static class TopfSpec
         );
     }
 
-    private static string FindTalosVersion(ForeignMap root, List<Node> nodes, ToolDraft draft)
+    private static string FindTalosVersion(TrackedYamlMap root, List<Node> nodes, ToolDraft draft)
     {
         if (ToolDraft.Version(root.Text("talosVersion")) is { } version)
         {
@@ -71,7 +71,7 @@ internal static class TopfSpec
     private static List<string> FindRolePatches(List<Node> nodes, bool isControlPlane) =>
         nodes.Find(node => node.IsControlPlane == isControlPlane)?.RolePatches ?? [];
 
-    private static YamlMappingNode Write(Node node, List<string> listed, ForeignMap root, string clusterVersion, ToolDraft draft)
+    private static YamlMappingNode Write(Node node, List<string> listed, TrackedYamlMap root, string clusterVersion, ToolDraft draft)
     {
         // topf applies patches last, so an image in a patch overrides the node's entry.
         var imageFromPatch = ToolInstall.FindImage(node.Patches, draft);
@@ -109,7 +109,7 @@ internal static class TopfSpec
             : document.FindPath("machine.network.hostname").Text();
 
     /// <summary>Returns the node's image. It has no installer if the spec's default fits, or if the schematic cannot be read.</summary>
-    private static ImportedImage Image(Node node, ForeignMap root, string talos, ToolDraft draft)
+    private static ImportedImage Image(Node node, TrackedYamlMap root, string talos, ToolDraft draft)
     {
         var factory = Text("factory") ?? ClusterSpec.PublicFactory;
         var platform = Text("platform") ?? "metal";
@@ -159,7 +159,7 @@ internal static class TopfSpec
 
     /// <summary>An entry of nodes, with the patches for all nodes, for its role and for itself.</summary>
     private sealed record Node(
-        ForeignMap Entry,
+        TrackedYamlMap Entry,
         string Host,
         bool IsControlPlane,
         List<string> CommonPatches,
@@ -169,7 +169,7 @@ internal static class TopfSpec
     {
         public List<string> Patches => [.. CommonPatches, .. RolePatches, .. OwnPatches];
 
-        public static Node Read(ForeignMap entry, TopfPatches patches)
+        public static Node Read(TrackedYamlMap entry, TopfPatches patches)
         {
             var host = entry.Text("host") ?? "";
             var isControlPlane = entry.Text("role") == "control-plane";

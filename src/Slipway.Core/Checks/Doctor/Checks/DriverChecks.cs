@@ -180,7 +180,7 @@ internal static class DriverChecks
     private static bool UsesZeroCopy(NodeSubject subject, string nic) =>
         ReadOptions(subject) is { } options
         && options.Any(option => option.Name == AgaveOption.XdpZeroCopy)
-        && nic == (ZeroCopy.FindLink(subject.Spec!.NetworkOf(subject.Node), options) ?? subject.MainLink?.Name);
+        && nic == (ZeroCopyFindings.FindLink(subject.Spec!.NetworkOf(subject.Node), options) ?? subject.MainLink?.Name);
 
     /// <summary>Returns the validator's arguments; null if the spec has no validator on the node.</summary>
     private static IReadOnlyList<AgaveOption>? ReadOptions(NodeSubject subject) =>

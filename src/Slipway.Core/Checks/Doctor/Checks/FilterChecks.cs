@@ -93,10 +93,10 @@ internal static class FilterChecks
 
     private static IEnumerable<Verdict> CheckAgentStatus(NodeSubject subject, FilterStatus status)
     {
-        if (BlindFilter.Find(status) is { } blind)
+        if (UnparsedPacketDetector.Find(status) is { } blind)
         {
             var fix = subject.Spec is { } spec
-                ? BlindFilter.SuggestFix(FilterProtection.SuggestUpgrade(spec, subject.Node))
+                ? UnparsedPacketDetector.SuggestFix(FilterProtection.SuggestUpgrade(spec, subject.Node))
                 : $"{UpgradeImage}. Without a reboot, or if the filter is up to date, set \"slot\": \"tcx\" for each entry of "
                     + $"\"interfaces\" in {AgentSettings}";
             yield return Fail("the filter reads the packets of its links", blind, fix, "packets");

@@ -136,9 +136,9 @@ internal static class KubernetesChecks
     }
 
     /// <summary>Returns the soft limits by name; empty if the text is not an OCI spec.</summary>
-    private static Dictionary<string, ulong> ReadLimits(string text) => JsonAnswer.Read(text, ReadLimits) ?? [];
+    private static Dictionary<string, ulong> ReadLimits(string text) => LenientJson.Read(text, ReadLimits) ?? [];
 
-    private static Dictionary<string, ulong> ReadLimits(JsonAnswer spec)
+    private static Dictionary<string, ulong> ReadLimits(LenientJson spec)
     {
         var limits = new Dictionary<string, ulong>(StringComparer.Ordinal);
         foreach (var limit in spec["process"]["rlimits"].Items)
@@ -174,7 +174,7 @@ internal static class KubernetesChecks
             );
     }
 
-    private static string? ReadPolicy(string text) => JsonAnswer.Read(text, state => state["policyName"].Text);
+    private static string? ReadPolicy(string text) => LenientJson.Read(text, state => state["policyName"].Text);
 
     /// <summary>Checks that KubePrism is healthy and listens on the configured port.</summary>
     private static Verdict JudgeKubePrism(NodeSubject subject)

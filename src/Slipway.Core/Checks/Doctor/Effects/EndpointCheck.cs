@@ -64,7 +64,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             null => Verdict.Waiting(silence.Reason),
             { Outcome: Outcome.Warning } verdict => Verdict.Skipped($"unknown: {verdict.Reason}"),
             // Fail immediately: waiting does not help if no machine has the address or will get it.
-            { } verdict when silence.Kind == SilenceKind.Vacant && FreeEndpoint.Find(desired, observed) is not null => Verdict.Failed(
+            { } verdict when silence.Kind == SilenceKind.Vacant && UnassignedEndpoint.Find(desired, observed) is not null => Verdict.Failed(
                 $"{verdict.Reason}; {verdict.Fix}",
                 cause: FailureReason.Unfit
             ) with
@@ -88,7 +88,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             );
         }
 
-        if (silence.Kind != SilenceKind.Refused && FreeEndpoint.Find(desired, observed) is { } free)
+        if (silence.Kind != SilenceKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
         {
             // A load balancer may drop packets until it has a backend.
             return observed.Cluster.ApiReady || (silence.Kind == SilenceKind.Vacant && free.IsOnLink)
@@ -114,7 +114,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         );
 
         // Another machine may have taken the address of a control plane that is gone.
-        return FreeEndpoint.Find(desired, observed) is not null && NodeEndpoints.FindAlternative(desired.Spec, observed) is { } target
+        return UnassignedEndpoint.Find(desired, observed) is not null && NodeEndpoints.FindAlternative(desired.Spec, observed) is { } target
             ? check.Or(NodeEndpoints.SuggestMove(target, "if the address was a control plane's, "))
             : check;
     }
@@ -124,7 +124,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
     private string? FindHolder(ObservedState observed) =>
         desired
             .ActiveControlPlanes.FirstOrDefault(node =>
-                FreeEndpoint
+                UnassignedEndpoint
                     .Addresses(observed.Nodes.GetValueOrDefault(node.Name))
                     .Any(own => $"{own.Address}" == desired.Spec.Endpoint.DnsSafeHost)
             )

@@ -9,13 +9,13 @@ namespace Slipway.Core.Evidence.Answers;
 public sealed record HubbleNode(string Name, bool IsConnected, string? State, long? SeenFlows)
 {
     /// <summary>Parses the command's output; null if it is not a list of nodes.</summary>
-    public static IReadOnlyList<HubbleNode>? Read(string text) => JsonAnswer.Read<IReadOnlyList<HubbleNode>>(text, answer =>
+    public static IReadOnlyList<HubbleNode>? Read(string text) => LenientJson.Read<IReadOnlyList<HubbleNode>>(text, answer =>
         {
             var nodes = answer.IsList ? answer : answer["nodes"];
             return nodes.IsList ? [.. nodes.Items.Select(Read)] : null;
         });
 
-    private static HubbleNode Read(JsonAnswer node)
+    private static HubbleNode Read(LenientJson node)
     {
         var name = node["name"].Text ?? "?";
         return new HubbleNode(

@@ -14,7 +14,7 @@ internal static class CiliumCriteria
     [
         new("cilium.installed", "Cilium is installed by Helm, and all its components are ready", JudgeInstalled)
         {
-            AfterRun = answers => answers.MayLackPods ? Weight.Warns : Weight.Binds,
+            AfterRun = answers => answers.MayLackPods ? FailureImpact.Warns : FailureImpact.Binds,
         },
         new("cilium.healthy", "All Cilium agents are healthy", answers =>
             answers.PerNode(node => node.Status, status => JudgeHealth(status, answers.Desired.CiliumValues))
@@ -23,27 +23,27 @@ internal static class CiliumCriteria
         {
             ReadsSettings = true,
             // The spec's Cilium values may leave restarting the agents to the operator.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("cilium.connected", "All nodes reach each other", answers =>
             answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.ActiveNodes.Count))
         )
         {
             // NodesConnected checks this, and waits for fresh probe results.
-            AfterRun = _ => Weight.JudgedApart,
+            AfterRun = _ => FailureImpact.JudgedApart,
         },
         new("cilium.programs", "eBPF programs forward packets on all nodes", answers =>
             answers.PerNode(node => node.AgentMetrics, JudgeForwarding)
         )
         {
             // The spec's values may choose other metrics.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("cilium.kube-proxy", "Cilium serves all Services; kube-proxy is gone", UnlessKubeProxyStays(JudgeReplacement)),
         new("cilium.iptables", "No iptables rule of kube-proxy or for NAT is left", UnlessKubeProxyStays(JudgeIptables))
         {
             // kube-proxy's rules remain until the next reboot, and a VPN adds its own NAT rules.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading) { ReadsSettings = true },
         new("cilium.routing", "Packets between nodes take native routes, or the tunnel that the spec names", answers =>

@@ -146,9 +146,9 @@ internal static class FilterCriteria
 
     private static Verdict JudgeCounters(ClusterSpec spec, NodeSpec node, IReadOnlyList<FilterStatus> samples)
     {
-        if (BlindFilter.Find(samples[0], samples[^1]) is { } blind)
+        if (UnparsedPacketDetector.Find(samples[0], samples[^1]) is { } blind)
         {
-            return Verdict.Fail(blind, BlindFilter.SuggestFix(FilterProtection.SuggestUpgrade(spec, node)));
+            return Verdict.Fail(blind, UnparsedPacketDetector.SuggestFix(FilterProtection.SuggestUpgrade(spec, node)));
         }
 
         var before = Sum(samples[0], _ => true);

@@ -26,12 +26,12 @@ internal static class FlowLogJudge
         return [.. Judge(answers, trace => trace.Kept), .. JudgeUntried(untried)];
     }
 
-    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<RefusalTrace, Answer<Flow>> place) =>
+    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<DeniedFlowTrace, Answer<Flow>> place) =>
         Proof
             .Group(answers.Probes!.Traces.Select(trace => (trace.Node, (string?)place(trace).Command, Judge(answers, trace, place(trace)))))
             .DefaultIfEmpty(Proof.From(null, Verdict.Unknown("no probe pod could be placed, see above")));
 
-    private static Verdict Judge(ClusterAnswers answers, RefusalTrace trace, Answer<Flow> found) =>
+    private static Verdict Judge(ClusterAnswers answers, DeniedFlowTrace trace, Answer<Flow> found) =>
         found switch
         {
             _ when trace.IsAllowed => Verdict.Skipped($"a policy lets the test pod in: {SecurityCriteria.Describe(trace.Shown.Value!)}"),

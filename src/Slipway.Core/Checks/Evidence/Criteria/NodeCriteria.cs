@@ -10,7 +10,7 @@ internal static class NodeCriteria
         ),
         new("node.sriov", "The NICs offer functions for SR-IOV, and the IOMMU is on", answers => DoctorProofs.Find(answers, "link.sriov"))
         {
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("cluster.converged", "No changes are pending, and no problems are known", answers =>
             [Proof.From(answers.Pending, answers.Desired.Spec.IsDescription ? JudgeWithoutSpec : JudgePhases)]

@@ -13,26 +13,29 @@ internal static class ObservabilityCriteria
             // If every node is connected, the failure is only missing flows, which is normal for a quiet cluster without trace events.
             AfterRun = answers =>
                 answers.MayLackPods || answers.HubbleNodes.Value?.Count(node => node.IsConnected) >= answers.Nodes.Count
-                    ? Weight.Warns
-                    : Weight.Binds,
+                    ? FailureImpact.Warns
+                    : FailureImpact.Binds,
         },
-        new("hubble.ui", "The Hubble UI responds", JudgeUi) { AfterRun = answers => answers.MayLackPods ? Weight.Warns : Weight.Binds },
+        new("hubble.ui", "The Hubble UI responds", JudgeUi)
+        {
+            AfterRun = answers => answers.MayLackPods ? FailureImpact.Warns : FailureImpact.Binds,
+        },
         new("hubble.export", "Refused flows are kept in a file on each node", JudgeExport)
         {
             // The spec's values may choose other flows.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("metrics.cilium", "Prometheus can read Cilium's metrics on all nodes", answers =>
             answers.PerNode(node => node.AgentMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Forwarded))
         )
         {
             // The spec's values may choose other metrics.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", CheckHubbleMetrics)
         {
             // The spec's values may choose other metrics.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
     ];
 

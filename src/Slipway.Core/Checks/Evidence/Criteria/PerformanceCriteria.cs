@@ -30,7 +30,7 @@ internal static class PerformanceCriteria
         {
             // If the bandwidth manager runs, the failure is only a queue without fq. Cilium sets fq on new queues later.
             AfterRun = answers =>
-                answers.Nodes.Any(node => node.Status.Value is { BandwidthDevices.Count: 0 }) ? Weight.Binds : Weight.Warns,
+                answers.Nodes.Any(node => node.Status.Value is { BandwidthDevices.Count: 0 }) ? FailureImpact.Binds : FailureImpact.Warns,
         },
         new("performance.mtu", "All NICs have the spec's MTU", answers => DoctorProofs.Find(answers, "link.mtu")),
         new("performance.queues", "Several CPUs take packets from the NIC", JudgeReceivers),

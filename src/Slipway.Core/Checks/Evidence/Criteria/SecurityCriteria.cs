@@ -16,12 +16,12 @@ internal static class SecurityCriteria
         new("policies.in-force", "Network policies are applied to all nodes that they select", JudgeInForce)
         {
             // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("policies.blocking", "Validators' nodes drop traffic that no policy allows", JudgeBlocking)
         {
             // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
-            AfterRun = _ => Weight.Warns,
+            AfterRun = _ => FailureImpact.Warns,
         },
         new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot)
         {

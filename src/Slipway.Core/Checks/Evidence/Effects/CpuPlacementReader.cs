@@ -17,7 +17,7 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
         CancellationToken cancellationToken
     )
     {
-        var sets = new Lazy<Task<IReadOnlyList<SetView>>>(() => kubernetes.ValidatorsAsync(cancellationToken));
+        var sets = new Lazy<Task<IReadOnlyList<StatefulSetView>>>(() => kubernetes.ValidatorsAsync(cancellationToken));
         var answers = await InParallel.SelectAsync(
             nodes,
             async (node, token) => (node.Name, node.Layout?.Cpus is null ? null : await ReadNodeAsync(node, sets.Value, token)),
@@ -28,7 +28,7 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
 
     private async Task<Answer<CpuPlacement>?> ReadNodeAsync(
         NodeSpec node,
-        Task<IReadOnlyList<SetView>> sets,
+        Task<IReadOnlyList<StatefulSetView>> sets,
         CancellationToken cancellationToken
     )
     {
@@ -50,7 +50,12 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
         }
     }
 
-    private async Task<Answer<CpuPlacement>> ReadPodAsync(NodeSpec node, SetView set, PodView pod, CancellationToken cancellationToken)
+    private async Task<Answer<CpuPlacement>> ReadPodAsync(
+        NodeSpec node,
+        StatefulSetView set,
+        PodView pod,
+        CancellationToken cancellationToken
+    )
     {
         var target = $"{set.Id.Namespace}/{set.PodId.Name}";
         string[] command = ["sh", "-c", CpuPlacement.Script];

@@ -118,14 +118,14 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
     /// <summary>
     /// Makes a denied connection to each validator node, and to the Jupiter probe pod, whose policy exists even without a validator.
     /// </summary>
-    private async Task<IReadOnlyList<RefusalTrace>> TraceRefusalsAsync(
+    private async Task<IReadOnlyList<DeniedFlowTrace>> TraceRefusalsAsync(
         ProbePods probes,
         NodeSpec jupiterNode,
         IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
         CancellationToken cancellationToken
     )
     {
-        var tracer = new RefusalTracer(
+        var tracer = new DeniedFlowTracer(
             probes.Address("outsider"),
             (command, token) => AskAsync(probes, "outsider", command, token),
             FlowLogFile.Find(new(desired.CiliumValues)),

@@ -71,7 +71,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     }
 
     private static StatusReport? ParseStatus(string text) =>
-        CiliumAgentStatus.Read(text) is { } status ? new(status, JsonAnswer.Read(text, json => json["ipam"]["status"].Text)) : null;
+        CiliumAgentStatus.Read(text) is { } status ? new(status, LenientJson.Read(text, json => json["ipam"]["status"].Text)) : null;
 
     private static CheckLine NoResponse(string check, string node, string? problem) =>
         CheckLine.Unknown(check, problem, "an agent that does not respond may not be working either", node);

@@ -17,7 +17,7 @@ internal sealed class NodeDrain(
     IValidatorGate validators,
     ICluster kubernetes,
     KubernetesFacts facts,
-    AgentReturn agents,
+    CiliumAgentWaiter agents,
     DesiredState desired,
     Plan? approved,
     IFacts latest,
@@ -34,7 +34,7 @@ internal sealed class NodeDrain(
             validators,
             run.Kubernetes,
             KubernetesFacts.For(run),
-            AgentReturn.For(run),
+            CiliumAgentWaiter.For(run),
             run.Wanted,
             run.Approved,
             run.Facts,
@@ -178,7 +178,7 @@ internal sealed class NodeDrain(
                 var reason = latest.Cluster.NodeFor(node) switch
                 {
                     { Ready: false } seen when latest.Cluster.Nodes!.Any(other => other.Ready) => seen.NotReadyReason ?? "not ready",
-                    { Ready: true } when pods.Any(pod => pod.Ready) => AgentReturn.Describe(agents.Select(node, pods)),
+                    { Ready: true } when pods.Any(pod => pod.Ready) => CiliumAgentWaiter.Describe(agents.Select(node, pods)),
                     _ => null,
                 };
                 if (reason is not null)

@@ -127,7 +127,7 @@ public static class SnapshotFile
     }
 
     /// <summary>Reads the database once to compute its checksum, and to find which cluster it belongs to and when it was taken.</summary>
-    private static async Task<(byte[] Sha256, SnapshotMarks Marks)> ScanAsync(
+    private static async Task<(byte[] Sha256, SnapshotScanner Marks)> ScanAsync(
         FileStream file,
         string path,
         long length,
@@ -138,7 +138,7 @@ public static class SnapshotFile
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[1 << 20];
         var overlap = 0;
-        var marks = new SnapshotMarks();
+        var marks = new SnapshotScanner();
         for (var left = length; left > 0; )
         {
             var read = await file.ReadAsync(buffer.AsMemory(overlap, (int)Math.Min(left, buffer.Length - overlap)), cancellationToken);
@@ -151,7 +151,7 @@ public static class SnapshotFile
             left -= read;
             var pages = buffer.AsSpan(0, overlap + read);
             marks.Read(pages);
-            overlap = Math.Min(SnapshotMarks.Overlap, pages.Length);
+            overlap = Math.Min(SnapshotScanner.Overlap, pages.Length);
             pages[^overlap..].CopyTo(buffer);
         }
 
@@ -159,7 +159,7 @@ public static class SnapshotFile
     }
 
     /// <summary>Formats the snapshot's time. Prefers the time in the data, because copying a file changes its modification time.</summary>
-    private static string Age(SnapshotMarks marks, DateTime written) =>
+    private static string Age(SnapshotScanner marks, DateTime written) =>
         marks.Newest is { } newest
             ? newest.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture)
             : written.ToString("'a file written' yyyy-MM-dd HH:mm'Z, or copied then'", CultureInfo.InvariantCulture);

@@ -38,7 +38,7 @@ internal static class KeylessCheck
         // The nodes' CA is known, so a node of another cluster is not blamed on a missing secrets.yaml.
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot() with { Local = new() { HasSecrets = true } });
         var conditions = observed.Cluster.ApiReady ? ListConditions(run, observed).ToList() : [];
-        var unmet = await Task.WhenAll(conditions.Select(one => SingleCheck.CheckAsync(one.Phase, one.Condition, cancellationToken)));
+        var unmet = await Task.WhenAll(conditions.Select(one => OneShotVerifier.CheckAsync(one.Phase, one.Condition, cancellationToken)));
         var leftovers = Leftovers.Describe(desired.Spec, observed.Cluster).Distinct().ToList();
         var pending = new Plan([.. PolicyPlanner.Plan(desired, observed).Select(action => action with { Phase = PhaseIds.Policies })], [])
         {

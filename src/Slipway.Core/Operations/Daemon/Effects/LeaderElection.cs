@@ -122,7 +122,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
             return holder;
         }
 
-        var validity = new Validity(time, duration * 2 / 3);
+        var validity = new LeaseValidity(time, duration * 2 / 3);
         if (!await lease.TryHoldAsync(seen, Me, duration, cancellationToken))
         {
             return holder;

@@ -8,7 +8,7 @@ namespace Slipway.Core.Daemon.Effects;
 internal sealed class LeaderTerm(TimeProvider time) : IDisposable
 {
     private readonly CancellationTokenSource _ended = new(Timeout.InfiniteTimeSpan, time);
-    private volatile Validity? _validity;
+    private volatile LeaseValidity? _validity;
 
     public CancellationToken Ended => _ended.Token;
 
@@ -29,7 +29,7 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
         }
     }
 
-    public void Extend(Validity validity)
+    public void Extend(LeaseValidity validity)
     {
         if (!IsOver)
         {

@@ -45,12 +45,12 @@ public sealed partial class Repairer
         return DecideRepair(review, blank);
     }
 
-    private OwnSpec TrackSpec(DesiredState desired)
+    private DaemonSpecTracker TrackSpec(DesiredState desired)
     {
         var checksum = SpecChecksum.ForAll(desired);
         if (_spec?.Checksum != checksum)
         {
-            _spec = new OwnSpec(checksum, isEdited: _spec is not null);
+            _spec = new DaemonSpecTracker(checksum, isEdited: _spec is not null);
         }
 
         return _spec;
@@ -155,7 +155,7 @@ public sealed partial class Repairer
 
     private static Proposal Propose(RepairChoice choice)
     {
-        var phases = new RunPhases([.. DayZero.Phases.Where(phase => choice.Needs(phase.Id))]) { IsUp = true };
+        var phases = new RunPhases([.. UpPhases.Phases.Where(phase => choice.Needs(phase.Id))]) { IsUp = true };
         return new Proposal(choice.Plan, phases) { Desired = choice.Desired };
     }
 
@@ -168,7 +168,7 @@ public sealed partial class Repairer
         DesiredState Desired,
         Plan Pending,
         ObservedState Observed,
-        OwnSpec Spec,
+        DaemonSpecTracker Spec,
         SpecDebounce Debounce,
         DateTimeOffset Now
     )

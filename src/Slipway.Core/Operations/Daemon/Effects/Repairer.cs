@@ -21,9 +21,9 @@ public sealed partial class Repairer(TimeProvider time)
 
     private readonly Lock _gate = new();
 
-    private readonly PartsInForce _inForce = new();
+    private readonly AppliedPartsTracker _inForce = new();
 
-    private OwnSpec? _spec;
+    private DaemonSpecTracker? _spec;
 
     private SpecDebounce? _debounce;
 

@@ -103,7 +103,7 @@ internal static class EnforcePhases
 
     private static async Task RestartAgentsAsync(RunContext run, List<NodeSpec> nodes, CancellationToken cancellationToken)
     {
-        var agents = AgentReturn.For(run);
+        var agents = CiliumAgentWaiter.For(run);
         foreach (var node in nodes)
         {
             if (agents.Select(node, await agents.ListAsync(cancellationToken)) is { } pod)

@@ -50,7 +50,7 @@ internal static class DepartureRecord
 
         var wanted = readOnly.Desired.LimitTo(steps);
         var plan = (await ClusterStatus.GatherAsync(readOnly.For(wanted), cancellationToken)).Pending;
-        var phases = new RunPhases(DayZero.Phases) { Work = new(command) { AppliesSpec = true } };
+        var phases = new RunPhases(UpPhases.Phases) { Work = new(command) { AppliesSpec = true } };
         return AddTo(new Proposal(plan, phases) { Desired = wanted, Unchanged = "Nothing is left to do." }, names);
     }
 

@@ -99,12 +99,12 @@ internal sealed record EndpointMove(string Endpoint, IReadOnlyList<string> Previ
         var wanted = desired.Configs[node.Name];
         return observed.Nodes.GetValueOrDefault(node.Name)?.Config?.Reveal() != wanted.Reveal()
             && EndpointChanges.ReadRunning(desired.Spec, node, observed) is { } running
-            && EndpointChanges.DropsPreviousEndpoint(desired.Spec, running, RunningTrust.Read(wanted, desired.Spec.TalosOf(node)));
+            && EndpointChanges.DropsPreviousEndpoint(desired.Spec, running, ConfigCredentials.Read(wanted, desired.Spec.TalosOf(node)));
     }
 
     private static List<string> ListPrevious(ClusterSpec spec, ObservedState observed)
     {
-        var running = spec.ControlPlanes.Select(node => EndpointChanges.ReadRunning(spec, node, observed)).OfType<RunningTrust>();
+        var running = spec.ControlPlanes.Select(node => EndpointChanges.ReadRunning(spec, node, observed)).OfType<ConfigCredentials>();
         return EndpointChanges.ListPreviousEndpoints(spec, [.. running]);
     }
 }

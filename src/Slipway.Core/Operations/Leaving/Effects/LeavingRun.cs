@@ -10,7 +10,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>
-/// A run that takes nodes out of their cluster. The phases of <see cref="DayZero"/> follow the departures, and apply the resulting changes
+/// A run that takes nodes out of their cluster. The phases of <see cref="UpPhases"/> follow the departures, and apply the resulting changes
 /// as 'slipway up' would.
 /// </summary>
 /// <param name="GoesOn">False for a command that ends when the machines are blank.</param>
@@ -33,7 +33,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
 
         if (readOnly.Facts.Nodes.IsEmpty)
         {
-            await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
+            await UpPhases.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
         }
 
         return Leftovers.FindNode(readOnly.Facts.Cluster, name);
@@ -96,7 +96,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     public RunPhases CreatePhases(ClusterSpec now, ClusterSpec before)
     {
         var departures = Departures.SelectMany(departure => DeparturePhases.Create(WithCurrentNode(departure, now), before, now));
-        var followUp = GoesOn ? DayZero.Phases : [];
+        var followUp = GoesOn ? UpPhases.Phases : [];
 
         // The spec is written as soon as the old machines have left. A run that is interrupted earlier still finds them in the spec.
         return new([.. CreateBuildPhases(), .. departures, .. CreateEditPhases(), .. followUp]) { Work = DescribeWork() };
@@ -164,7 +164,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// </summary>
     private async Task<ObservedState> ObserveAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
-        await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
+        await UpPhases.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
         var unobserved = before
             .Spec.ControlPlanes.Concat(Departures.Select(departure => departure.Node))
             .DistinctBy(node => node.Name)
@@ -229,7 +229,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
 
     private IEnumerable<PhaseDefinition> CreateEditPhases() => Edit is null ? [] : [DeparturePhases.WriteSpec(Edit)];
 
-    private OperatorWork DescribeWork()
+    private OperatorRunInfo DescribeWork()
     {
         if (Departures.Any(departure => departure.IsRemoved))
         {

@@ -53,7 +53,7 @@ internal sealed class ReinstallCheck(RunContext run)
         var others = run.Without([.. run.Wanted.ActiveNodes.Where(other => other.Name == node.Name || IsBlankOrUnobserved(other))]);
         return
         [
-            .. DayZero.InstallChecks(run, wipes: true),
+            .. UpPhases.InstallChecks(run, wipes: true),
             new ClockComparison(run.Ports.Fleet, run.Wanted, run.Facts, quiet, run.Clock),
             new PreflightCheckup(run.Ports.Fleet, others.Wanted, others.Facts, quiet),
         ];

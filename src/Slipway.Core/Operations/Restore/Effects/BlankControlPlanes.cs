@@ -9,7 +9,7 @@ internal static class BlankControlPlanes
     public static IReadOnlyList<PhaseDefinition> Phases { get; } =
     [
         new(PhaseIds.Preflight, "Preflight", null, run => new CheckPhase(run)),
-        .. DayZero.Phases.Where(phase => phase.Id is PhaseIds.ControlPlanes or PhaseIds.Install),
+        .. UpPhases.Phases.Where(phase => phase.Id is PhaseIds.ControlPlanes or PhaseIds.Install),
     ];
 
     /// <summary>Finds the blank control planes whose fingerprints are confirmed.</summary>
@@ -62,7 +62,7 @@ internal static class BlankControlPlanes
             local.Observe();
             await NodeConnector.For(run).ReachAsync(run.Wanted.ActiveControlPlanes, cancellationToken);
             run.Facts.Blank.UnionWith(run.Facts.Nodes.Values.Where(seen => seen.IsBlank).Select(seen => seen.Name));
-            await DayZero.Preflight(Narrow(run)).ObserveAsync(cancellationToken);
+            await UpPhases.Preflight(Narrow(run)).ObserveAsync(cancellationToken);
         }
     }
 }

@@ -108,7 +108,7 @@ internal static class RestorePreparation
             Health = health,
             Absent = absent with { Dead = dead },
             MembersWithData = [.. withData.Select(found => found.Member)],
-            StartNode = RestoreOrigin.Choose([.. run.Wanted.ActiveControlPlanes], health, observed),
+            StartNode = RestoreNodeSelector.Choose([.. run.Wanted.ActiveControlPlanes], health, observed),
         };
     }
 

@@ -67,7 +67,7 @@ internal static class RestoreRefusals
         CancellationToken cancellationToken
     )
     {
-        var free = FreeEndpoint.Find(desired, observed);
+        var free = UnassignedEndpoint.Find(desired, observed);
         if (free is null || !await SnapshotMembers.HasAddressAsync(snapshot.Path, $"{free.Address}", cancellationToken))
         {
             return;

@@ -47,7 +47,7 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
 /// of the DaemonSet would wait forever for a dead node's agent.
 /// </summary>
 internal sealed class CiliumRestartPhase(
-    AgentReturn agents,
+    CiliumAgentWaiter agents,
     KubernetesFacts api,
     ICluster kubernetes,
     DesiredState desired,
@@ -58,7 +58,7 @@ internal sealed class CiliumRestartPhase(
 ) : Phase
 {
     public static CiliumRestartPhase For(RunContext run) =>
-        new(AgentReturn.For(run), KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
+        new(CiliumAgentWaiter.For(run), KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
     public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
         effects.EffectAsync(actions.Single(), () => RestartAsync(cancellationToken));

@@ -29,7 +29,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     public static async Task<Rollback> PrepareAsync(RunContext run, string runFolder, CancellationToken cancellationToken)
     {
         var saved = ReadPreviousState(run.Desired, runFolder);
-        await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        await UpPhases.Gatherer(run).ObserveAllAsync(cancellationToken);
         var now = run.Wanted;
         var seen = WithOwnedPolicies(run.Facts.Snapshot());
 
@@ -53,7 +53,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         await ThrowIfRefusedAsync(run, seen, former, cancellationToken);
         await SuccessorCheck.For(run).CheckChangesAsync(desired, run.Facts.Snapshot(), cancellationToken);
 
-        var lasting = LastingChanges.Find(
+        var lasting = IrreversibleChanges.Find(
             now,
             seen,
             former,

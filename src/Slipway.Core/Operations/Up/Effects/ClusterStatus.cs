@@ -211,7 +211,7 @@ public sealed record ClusterStatus
         // Volumes are checked through Talos, so they depend neither on the Kubernetes API nor on pending changes.
         var volumes = await InParallel.SelectAsync(
             checkups ? MountedVolumes.For(run).Create() : [],
-            (condition, token) => SingleCheck.CheckAsync(PhaseIds.Verify, condition, token),
+            (condition, token) => OneShotVerifier.CheckAsync(PhaseIds.Verify, condition, token),
             cancellationToken
         );
         seen = seen with { Pending = seen.Pending with { Problems = [.. seen.Pending.Problems, .. volumes.OfType<UnmetVerification>()] } };
@@ -229,7 +229,7 @@ public sealed record ClusterStatus
             .Select(DescribeMissing);
         var present = run.Without([.. skipped.Select(one => one.Node)]);
         var pending = present == run ? seen.Pending : Planner.Plan(present.Wanted, present.Facts.Snapshot());
-        var check = new SingleCheck(phase => phase.Create(present), checkups);
+        var check = new OneShotVerifier(phase => phase.Create(present), checkups);
         var problems = await check.FindUnmetAsync(pending, cancellationToken);
 
         // Do not print the same text twice, as a warning and as part of a problem.
@@ -247,7 +247,7 @@ public sealed record ClusterStatus
     public static async Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken)
     {
         var desired = run.Wanted;
-        await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        await UpPhases.Gatherer(run).ObserveAllAsync(cancellationToken);
         await ObserveGoneControlPlanesAsync(run, cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
         var status = From(run, observed, Planner.Plan(desired, observed));

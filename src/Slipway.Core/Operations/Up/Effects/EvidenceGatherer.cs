@@ -89,7 +89,7 @@ public static class EvidenceGatherer
         );
         var benchNetwork = bench?.Network is null
             ? null
-            : await MeasuredNetwork.ReadAsync(run.Kubernetes, run.Ports.Fleet, run.Desired.Spec, bench, cancellationToken);
+            : await NetworkChecksum.ReadAsync(run.Kubernetes, run.Ports.Fleet, run.Desired.Spec, bench, cancellationToken);
         answers = answers with
         {
             Nodes = [.. nodes],

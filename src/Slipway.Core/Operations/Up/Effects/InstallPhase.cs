@@ -166,7 +166,7 @@ internal sealed class InstallPhase(
     }
 
     /// <summary>Processes one observation of a node that is being installed, and throws if the installation has failed.</summary>
-    private void TrackInstall(BootWait wait, NodeObservation seen, Asked asked)
+    private void TrackInstall(BootWait wait, NodeObservation seen, RequestTime asked)
     {
         var node = wait.Node;
         if (seen is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true })

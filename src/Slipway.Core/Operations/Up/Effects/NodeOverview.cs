@@ -174,7 +174,7 @@ public sealed record NodeOverview
 
         try
         {
-            var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, cancellationToken);
+            var (file, now) = await FilterStatusReading.ReadAsync(fleet.Node(node), known: null, cancellationToken);
             if (FilterJudge.DescribeProblem(file, now, out var status) is null)
             {
                 return status!.Mode.ToString().ToLowerInvariant();

@@ -87,7 +87,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
         try
         {
             var nodeTime = (await node.DetailAsync(cancellationToken)).Clock?.Local;
-            var (file, now) = await TimedStatus.ReadAsync(node, nodeTime, cancellationToken);
+            var (file, now) = await FilterStatusReading.ReadAsync(node, nodeTime, cancellationToken);
             var problem = FilterJudge.DescribeProblem(file, now, out var status);
             var protection = status?.DecideProtection(now) ?? FilterProtection.Unknown(problem);
             if (protection.State == FilterState.Unknown)

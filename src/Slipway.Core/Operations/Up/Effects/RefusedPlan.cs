@@ -16,7 +16,7 @@ public static class RefusedPlan
         var narrowed = WithoutSkipped(run);
         return CatchRefusal(PhaseIds.Connect, () => EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot()))
             ?? CatchRefusal(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
-            ?? CatchRefusal(PhaseIds.Preflight, DayZero.Preflight(narrowed).ThrowIfRefused);
+            ?? CatchRefusal(PhaseIds.Preflight, UpPhases.Preflight(narrowed).ThrowIfRefused);
     }
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
@@ -32,7 +32,7 @@ public static class RefusedPlan
         {
             if (ReachesPreflight(run))
             {
-                await DayZero.Preflight(WithoutSkipped(run)).PreviewAsync(plan, cancellationToken);
+                await UpPhases.Preflight(WithoutSkipped(run)).PreviewAsync(plan, cancellationToken);
             }
 
             return null;

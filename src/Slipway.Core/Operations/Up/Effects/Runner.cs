@@ -11,7 +11,7 @@ namespace Slipway.Core.Running;
 public sealed class Runner(RunContext run, RunPhases? other = null)
 {
     /// <summary>The IDs of the phases of 'slipway up', in order.</summary>
-    public static IReadOnlyList<string> PhaseIds { get; } = [.. DayZero.Phases.Select(phase => phase.Id)];
+    public static IReadOnlyList<string> PhaseIds { get; } = [.. UpPhases.Phases.Select(phase => phase.Id)];
 
     /// <exception cref="SlipwayException">The run failed or was interrupted. The journal records where; run again to resume.</exception>
     public Task<RunReport> RunAsync(CancellationToken cancellationToken) =>

@@ -22,7 +22,7 @@ internal sealed class UpConnectPhase(RunContext run) : Phase
             return;
         }
 
-        await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        await UpPhases.Gatherer(run).ObserveAllAsync(cancellationToken);
         await NodeFacts.For(run).ObserveAsync(skipped, ObservationDepth.Full, cancellationToken);
         var observed = run.Facts.Snapshot();
         var actions = Planner.Plan(run.Wanted, observed).Actions;

@@ -15,7 +15,7 @@ public static class UpOperation
         + "reset all machines (see docs/how-to/start-over.md)";
 
     public static RunPhases Phases { get; } =
-        new(DayZero.Phases)
+        new(UpPhases.Phases)
         {
             IsUp = true,
             Work = new("up") { AppliesSpec = true },
@@ -40,12 +40,12 @@ public static class UpOperation
             isFirstPlan = false;
             var proposal = await ProposeAsync(readOnly, cancellationToken);
             var observed = readOnly.Facts.Snapshot();
-            if (allowBootstrap && NewCluster.CanStartOver(readOnly.Desired.Spec, observed))
+            if (allowBootstrap && BlankClusterAdvice.CanStartOver(readOnly.Desired.Spec, observed))
             {
                 return await ProposeNewClusterAsync(readOnly, cancellationToken);
             }
 
-            if (NewCluster.FindRefusal(readOnly.Desired.Spec, observed) is { } refusal)
+            if (BlankClusterAdvice.FindRefusal(readOnly.Desired.Spec, observed) is { } refusal)
             {
                 return proposal with { Refusal = refusal, RunRefusesItself = false };
             }

@@ -15,7 +15,7 @@ internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? En
         var isRefusedByFacts = proposal.Refusal is not null;
 
         // Blank control planes in a cluster that the state directory records are refused before any preflight check or drain.
-        var earlyRefusal = proposal.Refusal ?? NewCluster.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot());
+        var earlyRefusal = proposal.Refusal ?? BlankClusterAdvice.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot());
         var completed = await ProposalPreview.CompleteAsync(
             readOnly,
             proposal with

@@ -28,7 +28,7 @@ internal sealed class VerifyPhase(
     CheckupConditions checkups,
     MountedVolumes volumes,
     CreatedManifests manifests,
-    CriteriaHold criteria,
+    VerifyCriteriaCondition criteria,
     NodesConnected connected,
     VoteConditions votes,
     BootstrapFile bootstrap,
@@ -40,7 +40,7 @@ internal sealed class VerifyPhase(
 {
     public static VerifyPhase For(RunContext run) =>
         new(
-            DayZero.Gatherer(run),
+            UpPhases.Gatherer(run),
             KubernetesFacts.For(run),
             EndpointCheck.For(run),
             ReplacedNetworking.For(run),
@@ -50,7 +50,7 @@ internal sealed class VerifyPhase(
             CheckupConditions.For(run),
             MountedVolumes.For(run),
             CreatedManifests.For(run),
-            CriteriaHold.For(run),
+            VerifyCriteriaCondition.For(run),
             NodesConnected.For(run),
             VoteConditions.For(run),
             new(run.Folder),

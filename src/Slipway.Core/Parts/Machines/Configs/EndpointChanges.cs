@@ -27,7 +27,7 @@ internal static class EndpointChanges
     }
 
     /// <summary>True if a control plane's new config drops the token issuer or the certificate name of an earlier endpoint.</summary>
-    public static bool DropsPreviousEndpoint(ClusterSpec spec, RunningTrust before, RunningTrust after)
+    public static bool DropsPreviousEndpoint(ClusterSpec spec, ConfigCredentials before, ConfigCredentials after)
     {
         if (!Uri.TryCreate(before.Endpoint, UriKind.Absolute, out var previous) || after.Endpoint is null)
         {
@@ -48,7 +48,7 @@ internal static class EndpointChanges
 
     /// <summary>Returns the value that previousEndpoints needs for the spec's endpoint.</summary>
     /// <param name="running">The current settings of the control planes.</param>
-    public static List<string> ListPreviousEndpoints(ClusterSpec spec, IReadOnlyList<RunningTrust> running)
+    public static List<string> ListPreviousEndpoints(ClusterSpec spec, IReadOnlyList<ConfigCredentials> running)
     {
         var wanted = KubernetesAccess.FormatEndpoint(spec.Endpoint);
         var original = running.Select(FindOriginalEndpoint);
@@ -60,11 +60,11 @@ internal static class EndpointChanges
     }
 
     /// <summary>Reads the current settings of a node; null if its config was not observed.</summary>
-    public static RunningTrust? ReadRunning(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
-        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? RunningTrust.Read(config, spec.TalosOf(node)) : null;
+    public static ConfigCredentials? ReadRunning(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
+        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? ConfigCredentials.Read(config, spec.TalosOf(node)) : null;
 
     /// <summary>Returns the token issuer if it is or was the endpoint, and null for an issuer that the user chose.</summary>
-    private static string? FindOriginalEndpoint(RunningTrust trust)
+    private static string? FindOriginalEndpoint(ConfigCredentials trust)
     {
         if (trust.Issuers is not [var issuer, ..] || !MiscFormats.Endpoint.IsValid(issuer))
         {

@@ -144,7 +144,7 @@ public static class UpgradePlanner
         };
         upgrade = upgrade.As(downgrade);
         return LastUpgrade.Find(seen, local) is { } last
-            ? WayBack.Judge(upgrade, WayBack.CreateMark(moment, spec, node, seen, local), last, local)
+            ? RollbackRules.Judge(upgrade, RollbackRules.CreateMark(moment, spec, node, seen, local), last, local)
             : upgrade;
     }
 

@@ -121,8 +121,14 @@ internal static class UpgradeResult
         let last = LastUpgrade.Find(observed.Nodes.GetValueOrDefault(node.Name), observed.Local)
         where last is not null
         let isFirst = UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, node, last.Seen, observed.Local) is not null
-        let mark = WayBack.CreateMark(isFirst ? UpgradeStage.BeforeConfig : UpgradeStage.AfterConfig, spec, node, last.Seen, observed.Local)
-        let refusal = WayBack.FindRefusal(NodeImage.Select(spec, node).Name, mark, last, observed.Local)
+        let mark = RollbackRules.CreateMark(
+            isFirst ? UpgradeStage.BeforeConfig : UpgradeStage.AfterConfig,
+            spec,
+            node,
+            last.Seen,
+            observed.Local
+        )
+        let refusal = RollbackRules.FindRefusal(NodeImage.Select(spec, node).Name, mark, last, observed.Local)
         where refusal is not null
         select refusal;
 

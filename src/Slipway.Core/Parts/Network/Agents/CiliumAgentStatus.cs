@@ -50,9 +50,9 @@ public sealed record CiliumAgentStatus
 
     /// <summary>Parses the status; null if the text is not a valid status.</summary>
     public static CiliumAgentStatus? Read(string text) =>
-        JsonAnswer.Read(text, status => status["cilium"]["state"].Text is null ? null : Read(status));
+        LenientJson.Read(text, status => status["cilium"]["state"].Text is null ? null : Read(status));
 
-    private static CiliumAgentStatus Read(JsonAnswer status)
+    private static CiliumAgentStatus Read(LenientJson status)
     {
         var services = status["kube-proxy-replacement"];
         var masquerading = status["masquerading"];
@@ -93,7 +93,7 @@ public sealed record CiliumAgentStatus
         };
     }
 
-    private static ComponentState Component(string name, JsonAnswer state) => new(name, state["state"].Text, state["msg"].Text);
+    private static ComponentState Component(string name, LenientJson state) => new(name, state["state"].Text, state["msg"].Text);
 }
 
 /// <param name="State"><c>Ok</c>, <c>Warning</c>, <c>Failure</c> or <c>Disabled</c>; null if the agent reports no state.</param>
@@ -107,7 +107,7 @@ public sealed record ComponentState(string Name, string? State, string? Message)
 internal sealed partial record HubbleBuffer(TimeSpan Uptime, bool IsFull, long Seen)
 {
     /// <summary>Parses the status of Hubble's observer. The agent omits numbers that are zero.</summary>
-    public static HubbleBuffer? Read(JsonAnswer observer)
+    public static HubbleBuffer? Read(LenientJson observer)
     {
         var uptime = GoDuration().Match(observer["uptime"].Text ?? "");
         if (uptime is not { Success: true, Length: > 0 } || observer["max-flows"].Number is not { } capacity)

@@ -55,13 +55,13 @@ public sealed record EndpointPolicy
 
     /// <summary>Parses a list of endpoints; null if the text is not such a list.</summary>
     public static IReadOnlyList<EndpointPolicy>? Read(string text) =>
-        JsonAnswer.Read<IReadOnlyList<EndpointPolicy>>(text, answer =>
+        LenientJson.Read<IReadOnlyList<EndpointPolicy>>(text, answer =>
             answer.IsList
                 ? [.. answer.Items.Where(endpoint => endpoint["status"]["identity"]["id"].Number is not null).Select(ReadEndpoint)]
                 : null
         );
 
-    private static EndpointPolicy ReadEndpoint(JsonAnswer endpoint)
+    private static EndpointPolicy ReadEndpoint(LenientJson endpoint)
     {
         var status = endpoint["status"];
         var realized = status["policy"]["realized"];

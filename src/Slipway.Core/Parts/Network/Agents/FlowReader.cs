@@ -30,7 +30,7 @@ public static class FlowReader
         var damaged = 0;
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
-            switch (line.Length <= LongestLine ? JsonAnswer.Read(line, ReadLine) : null)
+            switch (line.Length <= LongestLine ? LenientJson.Read(line, ReadLine) : null)
             {
                 case { Flow: { } flow }:
                     flows.Add(flow);
@@ -48,14 +48,14 @@ public static class FlowReader
     }
 
     /// <summary>Parses one line; null if it is not Hubble output. Hubble's older format has no envelope around a flow.</summary>
-    private static Line? ReadLine(JsonAnswer line) =>
+    private static Line? ReadLine(LenientJson line) =>
         line["flow"].IsObject ? new Line(Read(line["flow"], line["node_name"].Text), 0)
         : line["verdict"].Text is not null ? new Line(Read(line, null), 0)
         : line["lost_events"].IsObject ? new Line(null, Math.Max(line["lost_events"]["num_events_lost"].Number ?? 0, 0))
         : line["node_status"].IsObject ? new Line(null, 0)
         : null;
 
-    private static Flow Read(JsonAnswer flow, string? seenBy)
+    private static Flow Read(LenientJson flow, string? seenBy)
     {
         var protocol = flow["l4"].Names.FirstOrDefault() ?? "";
         var layer = flow["l4"][protocol];
@@ -99,7 +99,7 @@ public static class FlowReader
         };
     }
 
-    private static FlowPeer Peer(JsonAnswer peer, JsonAnswer address, JsonAnswer names)
+    private static FlowPeer Peer(LenientJson peer, LenientJson address, LenientJson names)
     {
         var pod = peer["pod_name"].Text is { Length: > 0 } name ? name : null;
         const string reserved = "reserved:";
@@ -118,9 +118,9 @@ public static class FlowReader
         };
     }
 
-    private static int Port(JsonAnswer port) => port.Number is >= 0 and <= 65535 and { } number ? (int)number : 0;
+    private static int Port(LenientJson port) => port.Number is >= 0 and <= 65535 and { } number ? (int)number : 0;
 
-    private static string? PolicyName(JsonAnswer policy) =>
+    private static string? PolicyName(LenientJson policy) =>
         policy["namespace"].Text is { Length: > 0 } ns ? $"{ns}/{policy["name"].Text}" : policy["name"].Text;
 
     /// <param name="Flow">Null for a line that reports lost events or a node's status.</param>

@@ -17,7 +17,7 @@ public sealed record HealthProbe(string Node, string? Problem)
 
     /// <summary>Parses the output of cilium-health; null if it is invalid. The list is empty during an agent's first minute.</summary>
     public static IReadOnlyList<HealthProbe>? Read(string text) =>
-        JsonAnswer.Read<IReadOnlyList<HealthProbe>>(text, answer =>
+        LenientJson.Read<IReadOnlyList<HealthProbe>>(text, answer =>
             answer["nodes"] is { IsList: true } or { IsNull: true }
                 ? [.. answer["nodes"].Items.Select(node => Read(node) with { Began = ReadTime(answer) })]
                 : null
@@ -25,16 +25,16 @@ public sealed record HealthProbe(string Node, string? Problem)
 
     internal static HealthProbe CreatePending(string node) => new(node, "not probed yet") { IsPending = true };
 
-    private static DateTimeOffset? ReadTime(JsonAnswer answer) =>
+    private static DateTimeOffset? ReadTime(LenientJson answer) =>
         DateTimeOffset.TryParse(answer["timestamp"].Text, CultureInfo.InvariantCulture, out var time) ? time : null;
 
-    private static HealthProbe Read(JsonAnswer node)
+    private static HealthProbe Read(LenientJson node)
     {
         var name = (node["name"].Text ?? "?").Split('/')[^1];
-        JsonAnswer[] addresses =
+        LenientJson[] addresses =
         [
             .. new[] { node["host"], node["health-endpoint"] }.SelectMany(place =>
-                (JsonAnswer[])[place["primary-address"], .. place["secondary-addresses"].Items]
+                (LenientJson[])[place["primary-address"], .. place["secondary-addresses"].Items]
             ),
         ];
         var paths = addresses.Where(address => address.IsObject).Select(SelectPaths).ToList();
@@ -53,7 +53,7 @@ public sealed record HealthProbe(string Node, string? Problem)
     /// Selects the relevant results for one address. Talos' firewall allows five pings per second from all senders together, so a lost ping
     /// is ignored if the same address responded over HTTP.
     /// </summary>
-    private static JsonAnswer[] SelectPaths(JsonAnswer address) =>
+    private static LenientJson[] SelectPaths(LenientJson address) =>
         address["http"]["latency"].Number > 0
             ? [address["http"]]
             : [.. new[] { address["icmp"], address["http"] }.Where(path => path.IsObject)];

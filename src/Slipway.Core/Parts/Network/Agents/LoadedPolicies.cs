@@ -8,8 +8,8 @@ internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion>
 
     /// <returns>Null if the text is not the output of that command.</returns>
     public static LoadedPolicies? Read(string text) =>
-        JsonAnswer.Read(text, answer =>
-            JsonAnswer.Read(answer["policy"].Document, rules =>
+        LenientJson.Read(text, answer =>
+            LenientJson.Read(answer["policy"].Document, rules =>
                 answer["revision"].Number is { } revision && (rules.IsList || rules.IsNull)
                     ? new LoadedPolicies(revision, rules.Items.Select(ReadVersion).ToHashSet())
                     : null
@@ -19,7 +19,7 @@ internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion>
     /// <summary>
     /// Reads only a rule's labels, because its other fields differ between Cilium versions. So does the capitalization of the labels field.
     /// </summary>
-    private static PolicyVersion ReadVersion(JsonAnswer rule)
+    private static PolicyVersion ReadVersion(LenientJson rule)
     {
         var labels = rule["labels"].Items.Concat(rule["Labels"].Items).ToLookup(label => label["key"].Text, label => label["value"].Text);
         var id = new ManifestId("cilium.io/v2", Find($"{Origin}derived-from"), Find($"{Origin}namespace"), Find($"{Origin}name"));

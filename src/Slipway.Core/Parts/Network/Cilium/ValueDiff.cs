@@ -13,9 +13,10 @@ namespace Slipway.Core.Cilium;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValueDiff
 {
-    public static IEnumerable<ConfigChange> Between(JsonObject before, JsonObject after) => Between("", ShownField.Untyped, before, after);
+    public static IEnumerable<ConfigChange> Between(JsonObject before, JsonObject after) =>
+        Between("", FieldRedactionRule.Untyped, before, after);
 
-    private static IEnumerable<ConfigChange> Between(string path, ShownField field, JsonObject before, JsonObject after)
+    private static IEnumerable<ConfigChange> Between(string path, FieldRedactionRule field, JsonObject before, JsonObject after)
     {
         foreach (var key in before.Select(pair => pair.Key).Union(after.Select(pair => pair.Key)).Order(StringComparer.Ordinal))
         {
@@ -48,19 +49,19 @@ public static class ValueDiff
         }
     }
 
-    private static (ChangeKind Kind, string? Before, string? After) Describe(YamlNode? before, YamlNode? after, ShownField field)
+    private static (ChangeKind Kind, string? Before, string? After) Describe(YamlNode? before, YamlNode? after, FieldRedactionRule field)
     {
         if (before is null)
         {
-            return (ChangeKind.Added, null, OneLine.Write(after!, field));
+            return (ChangeKind.Added, null, DiffValueFormatter.Write(after!, field));
         }
 
         if (after is null)
         {
-            return (ChangeKind.Removed, OneLine.Write(before, field), null);
+            return (ChangeKind.Removed, DiffValueFormatter.Write(before, field), null);
         }
 
-        var (shownBefore, shownAfter) = OneLine.Write(before, after, field);
+        var (shownBefore, shownAfter) = DiffValueFormatter.Write(before, after, field);
         return (ChangeKind.Changed, shownBefore, shownAfter);
     }
 

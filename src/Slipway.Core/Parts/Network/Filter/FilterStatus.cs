@@ -64,7 +64,7 @@ public sealed record FilterStatus
 
     /// <summary>Parses a status; null if the text is invalid or has an unknown schema version.</summary>
     public static FilterStatus? Read(string text) =>
-        AnswerJson.Read(text, FilterStatusJson.Default.FilterStatus) is { Schema: KnownSchema, Config: not null } status ? status : null;
+        StrictJson.Read(text, FilterStatusJson.Default.FilterStatus) is { Schema: KnownSchema, Config: not null } status ? status : null;
 
     /// <summary>Returns the NICs in the spec that are missing from the agent's list of protected interfaces.</summary>
     public IReadOnlyList<string> FindUnguarded(NodeSpec node)
@@ -101,7 +101,7 @@ public sealed record FilterStatus
         {
             Silence = now is { } time ? FilterJudge.Silence(WrittenAt, EverySeconds, time) : null,
             IsAttached = Guarded.Any(link => link.Attach != "none"),
-            Fault = HeartbeatStale ? "the filter lost contact with its agent" : BlindFilter.Find(this),
+            Fault = HeartbeatStale ? "the filter lost contact with its agent" : UnparsedPacketDetector.Find(this),
             LimitsWithoutStake = LimitsWithoutStake,
             HasStakeSource = Stake is not null,
             IsInStakeTable = Stake is { AgeSeconds: not null, HasNode: true },

@@ -9,7 +9,7 @@ internal sealed record PortLimits(IReadOnlyList<GuardedPort>? Ports, IReadOnlyLi
     public const string File = "/run/slipway/xdp/tables.json";
 
     /// <summary>Parses the tables file; null if the text is invalid.</summary>
-    public static PortLimits? Read(string text) => AnswerJson.Read(text, FilterStatusJson.Default.PortLimits);
+    public static PortLimits? Read(string text) => StrictJson.Read(text, FilterStatusJson.Default.PortLimits);
 }
 
 internal sealed record GuardedPort(string? Protocol, int First, string? Role);

@@ -92,11 +92,11 @@ internal static class JupiterPolicy
     /// <summary>Returns the TCP ports that validators open to pods, except the exporter's, which Jupiter does not need.</summary>
     private static List<JsonNode> OpenToPods(PolicySpec policies) =>
         [
-            .. Opening
+            .. PortOpening
                 .All(policies)
                 .Where(opening =>
                     opening is { Protocol: "tcp", Name: not "exporter" }
-                    && (opening.From.Contains(Opening.Cluster) || opening.From.Contains(Opening.Everybody))
+                    && (opening.From.Contains(PortOpening.Cluster) || opening.From.Contains(PortOpening.Everybody))
                 )
                 .Select(opening => opening.Ports)
                 .OfType<PortRange>()

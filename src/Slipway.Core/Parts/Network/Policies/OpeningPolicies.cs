@@ -11,10 +11,10 @@ internal static class OpeningPolicies
 
     /// <summary>The groups of sources that Cilium knows by identity.</summary>
     public static IReadOnlyList<(string Source, string[] Entities)> Groups { get; } =
-    [(Opening.Nodes, ["host", "remote-node"]), (Opening.Cluster, ["cluster"]), (Opening.Everybody, ["all"])];
+    [(PortOpening.Nodes, ["host", "remote-node"]), (PortOpening.Cluster, ["cluster"]), (PortOpening.Everybody, ["all"])];
 
     public static IEnumerable<Manifest> For(ClusterSpec spec) =>
-        from opening in Opening.All(spec.Policies)
+        from opening in PortOpening.All(spec.Policies)
         group opening by opening.Name into entry
         select PolicyJson.ClusterPolicy(
             Prefix + entry.Key,
@@ -35,17 +35,17 @@ internal static class OpeningPolicies
     /// even in audit mode.
     /// </summary>
     public static bool NeedsExtendedProtocols(PolicySpec policies) =>
-        policies.Enabled && Opening.All(policies).Any(opening => opening.Protocol == Opening.Gre);
+        policies.Enabled && PortOpening.All(policies).Any(opening => opening.Protocol == PortOpening.Gre);
 
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
-        Opening
+        PortOpening
             .All(spec.Policies)
             .SelectMany(opening =>
                 CheckPorts(spec, opening, file).Concat(CheckSources(spec, opening, file)).Concat(CheckGre(spec, opening, file))
             );
 
     /// <summary>Rejects an opening that exposes the RPC, a control port or Cilium's tunnel to everybody.</summary>
-    private static IEnumerable<Diagnostic> CheckPorts(ClusterSpec spec, Opening opening, string file)
+    private static IEnumerable<Diagnostic> CheckPorts(ClusterSpec spec, PortOpening opening, string file)
     {
         const string Expected = "other ports, or networks no wider than /8";
         if (opening is not { Ports: { } ports, IsForEverybody: true })
@@ -70,7 +70,7 @@ internal static class OpeningPolicies
     }
 
     /// <summary>Reports source networks that the opening would not admit.</summary>
-    private static IEnumerable<Diagnostic> CheckSources(ClusterSpec spec, Opening opening, string file)
+    private static IEnumerable<Diagnostic> CheckSources(ClusterSpec spec, PortOpening opening, string file)
     {
         foreach (var network in Cidrs.ParseAll(opening.Networks).Where(network => IsDenied(spec, network)))
         {
@@ -98,9 +98,9 @@ internal static class OpeningPolicies
         }
     }
 
-    private static IEnumerable<Diagnostic> CheckGre(ClusterSpec spec, Opening opening, string file)
+    private static IEnumerable<Diagnostic> CheckGre(ClusterSpec spec, PortOpening opening, string file)
     {
-        if (opening.Protocol != Opening.Gre)
+        if (opening.Protocol != PortOpening.Gre)
         {
             yield break;
         }
@@ -130,7 +130,7 @@ internal static class OpeningPolicies
         }
     }
 
-    private static Diagnostic CreateError(string file, Opening opening, string message, string expected) =>
+    private static Diagnostic CreateError(string file, PortOpening opening, string message, string expected) =>
         Diagnostic.ForFile(file, message, expected) with
         {
             Path = $"policies.open.{opening.Name}",
@@ -139,17 +139,20 @@ internal static class OpeningPolicies
     /// <summary>
     /// Finds source networks that contain nodes or pods, which fromCIDR never matches. IsAll is true if the network contains nothing else.
     /// </summary>
-    private static IEnumerable<(IPNetwork Network, string Members, string Group, bool IsAll)> FindMembers(ClusterSpec spec, Opening opening)
+    private static IEnumerable<(IPNetwork Network, string Members, string Group, bool IsAll)> FindMembers(
+        ClusterSpec spec,
+        PortOpening opening
+    )
     {
-        if (opening.IsForEverybody || opening.From.Contains(Opening.Cluster))
+        if (opening.IsForEverybody || opening.From.Contains(PortOpening.Cluster))
         {
             return [];
         }
 
         (string Members, string Group, List<IPNetwork> Ranges)[] kinds =
         [
-            ("nodes", Opening.Nodes, [.. Cidrs.ParseAll(spec.Nodes.SelectMany(NodeAddresses.List))]),
-            ("pods", Opening.Cluster, [.. Cidrs.ParseAll(spec.Network.PodCidrs)]),
+            ("nodes", PortOpening.Nodes, [.. Cidrs.ParseAll(spec.Nodes.SelectMany(NodeAddresses.List))]),
+            ("pods", PortOpening.Cluster, [.. Cidrs.ParseAll(spec.Network.PodCidrs)]),
         ];
         return from network in Cidrs.ParseAll(opening.Networks)
             from kind in kinds
@@ -164,10 +167,10 @@ internal static class OpeningPolicies
     /// <param name="alike">
     /// Openings with the same sources. CIDRs and entities get separate rules, because a rule can have only one kind of peer.
     /// </param>
-    private static IEnumerable<JsonNode> Rules(ClusterSpec spec, IReadOnlyList<Opening> alike)
+    private static IEnumerable<JsonNode> Rules(ClusterSpec spec, IReadOnlyList<PortOpening> alike)
     {
         var sources = alike[0].From;
-        string[] networks = [.. alike[0].Networks.Union(sources.Contains(Opening.Operators) ? spec.Network.OperatorCidrs : [])];
+        string[] networks = [.. alike[0].Networks.Union(sources.Contains(PortOpening.Operators) ? spec.Network.OperatorCidrs : [])];
         string[] entities = [.. Groups.Where(group => sources.Contains(group.Source)).SelectMany(group => group.Entities)];
         foreach (var (peers, who) in new[] { ("fromCIDR", networks), ("fromEntities", entities) }.Where(kind => kind.Item2.Length > 0))
         {

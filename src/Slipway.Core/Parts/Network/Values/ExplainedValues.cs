@@ -52,7 +52,7 @@ public sealed class ExplainedValues
         var comments = YamlText.Load("values", yaml, new List<Diagnostic>()) is [YamlMappingNode root]
             ? Keys("", root).ToDictionary(key => key.Line)
             : [];
-        var lines = new DraftLines();
+        var lines = new CommentedYamlBuilder();
         foreach (var (line, index) in yaml.TrimEnd('\n').Split('\n').Select((line, index) => (line, index)))
         {
             if (comments.TryGetValue(index + 1, out var key))

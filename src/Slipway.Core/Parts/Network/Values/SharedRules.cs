@@ -162,7 +162,7 @@ internal static class SharedRules
         {
             findings.Error(
                 $"extraConfig/{key}",
-                $"{HiddenValues.Describe($"extraConfig/{key}", value!)} becomes ConfigMap data, which must be text",
+                $"{MaskedValueText.Describe($"extraConfig/{key}", value!)} becomes ConfigMap data, which must be text",
                 "text",
                 "add quotes"
             );
@@ -199,7 +199,7 @@ internal static class SharedRules
     {
         if (values.Node("policyAuditMode") is JsonValue value && !bool.TryParse($"{value}", out _))
         {
-            findings.Error("policyAuditMode", $"got {HiddenValues.Describe("policyAuditMode", value)}", "true or false");
+            findings.Error("policyAuditMode", $"got {MaskedValueText.Describe("policyAuditMode", value)}", "true or false");
         }
     }
 

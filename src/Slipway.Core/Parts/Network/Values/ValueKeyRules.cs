@@ -66,7 +66,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
             // Null deletes the chart's default, whatever its type.
             else if (value is not null && (kinds & (KindsOf(value) | ValueKinds.Any)) == ValueKinds.None)
             {
-                Report(IsSameLine, at, $"got {HiddenValues.Describe(at, value)}", Describe(kinds), Quoting(value, kinds));
+                Report(IsSameLine, at, $"got {MaskedValueText.Describe(at, value)}", Describe(kinds), Quoting(value, kinds));
             }
             else if (value is JsonObject inner && !kinds.HasFlag(ValueKinds.Any))
             {

@@ -12,7 +12,7 @@ internal static class RestoredValidators
     /// <returns>
     /// Null if no copy was saved, or if the copy has another vote account, because its pod would then ignore the holder record.
     /// </returns>
-    public static Manifest? Find(IEnumerable<SetView> former, ValidatorSpec validator, SetView? live)
+    public static Manifest? Find(IEnumerable<StatefulSetView> former, ValidatorSpec validator, StatefulSetView? live)
     {
         var kept = former.FirstOrDefault(set => set.Id == live?.Id);
         if (kept is null || kept.VoteAccount != live!.VoteAccount)
@@ -21,7 +21,7 @@ internal static class RestoredValidators
         }
 
         var restored = new Manifest(kept.Id, kept.Manifest.Content.DeepClone().AsObject());
-        var template = new SetView(restored).Template.Json;
+        var template = new StatefulSetView(restored).Template.Json;
         restored.Content["metadata"]!["labels"]![ValidatorManifest.PairLabel] = validator.Name;
         template["metadata"]!["labels"]![ValidatorManifest.PairLabel] = validator.Name;
         foreach (var volume in template["spec"]?["volumes"] as JsonArray ?? [])
@@ -48,10 +48,10 @@ internal static class RestoredValidators
             let node = live.Node
             select $"the validator of {node} keeps its settings: {Explain(live, node)}";
 
-        string Explain(SetView live, string node)
+        string Explain(StatefulSetView live, string node)
         {
             const string BySpec = "write the previous settings into the spec and run 'slipway up'";
-            return SetView.Pick(desired.FormerValidators ?? []).FirstOrDefault(kept => kept.Id == live.Id) switch
+            return StatefulSetView.Pick(desired.FormerValidators ?? []).FirstOrDefault(kept => kept.Id == live.Id) switch
             {
                 null => $"the run adopted it from a manifest; {BySpec}",
                 var kept when kept.VoteAccount != live.VoteAccount => $"it has another vote account now; {BySpec}",

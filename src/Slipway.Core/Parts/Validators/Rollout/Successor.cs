@@ -8,7 +8,7 @@ namespace Slipway.Core.Validators;
 /// <see cref="FindObstacle"/> reports a problem.
 /// </summary>
 /// <param name="Set">The StatefulSet that will create the pod.</param>
-internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
+internal sealed record Successor(NodeSpec Node, StatefulSetView Set, StartMoment Moment)
 {
     /// <summary>The current pod; null if there is none.</summary>
     public PodView? Present { get; init; }

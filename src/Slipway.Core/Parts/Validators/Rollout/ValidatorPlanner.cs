@@ -115,7 +115,7 @@ internal static class ValidatorPlanner
     {
         if (desired.FormerValidators is { } previous)
         {
-            return RestoredValidators.Find(SetView.Pick(previous), validator, live?.Set);
+            return RestoredValidators.Find(StatefulSetView.Pick(previous), validator, live?.Set);
         }
 
         var memory = validator.Memory
@@ -245,4 +245,4 @@ internal static class ValidatorPlanner
 }
 
 /// <param name="Live">Null while the node has no StatefulSet.</param>
-internal sealed record WantedSet(ValidatorSpec Validator, PairObservation Pair, NodeSpec Node, SetView Wanted, PairMember? Live);
+internal sealed record WantedSet(ValidatorSpec Validator, PairObservation Pair, NodeSpec Node, StatefulSetView Wanted, PairMember? Live);

@@ -31,7 +31,7 @@ internal static class CatchUp
     /// <summary>The maximum age of a current block: about <see cref="MaxSlotsBehind"/> slots at the shortest slot time.</summary>
     private static readonly TimeSpan s_maxBlockAge = TimeSpan.FromSeconds(3);
 
-    public static ReplayState Judge(ReplaySigns signs) =>
+    public static ReplayState Judge(ReplayEvidence signs) =>
         signs switch
         {
             { Now.Received: 0 } => ReplayState.Starting,
@@ -89,10 +89,10 @@ internal enum ReplayState
 internal sealed record SlotReading(long Replayed, long? Received);
 
 /// <summary>Two readings of a client's slots, plus evidence from outside its ledger.</summary>
-internal sealed record ReplaySigns(SlotReading Before, SlotReading Now)
+internal sealed record ReplayEvidence(SlotReading Before, SlotReading Now)
 {
     /// <summary>The readings of the pair's other node, taken just before <see cref="Now"/>.</summary>
-    public ReplaySigns? Witness { get; init; }
+    public ReplayEvidence? Witness { get; init; }
 
     /// <summary>The age of the newest block that the client has replayed, by the node's clock.</summary>
     public TimeSpan? BlockAge { get; init; }

@@ -25,21 +25,21 @@ internal static class ChainHalt
     public static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(20);
 
     /// <returns>The evidence for a halt; null if the cluster is advancing or there is no such evidence.</returns>
-    public static HaltSign? Judge(ReplaySigns signs, bool waitsForSupermajority, int? unstakedPeers) =>
+    public static HaltEvidence? Judge(ReplayEvidence signs, bool waitsForSupermajority, int? unstakedPeers) =>
         signs switch
         {
             _ when Moves(signs) => null,
-            _ when waitsForSupermajority => HaltSign.Supermajority,
+            _ when waitsForSupermajority => HaltEvidence.Supermajority,
             _ when !IsOld(signs.BlockAge) => null,
-            _ when unstakedPeers >= MinUnstakedPeers => HaltSign.Gossip,
-            { Witness: { } other } when !Moves(other) && AreLevel([signs.Now.Replayed, other.Now.Replayed]) => HaltSign.Partner,
+            _ when unstakedPeers >= MinUnstakedPeers => HaltEvidence.Gossip,
+            { Witness: { } other } when !Moves(other) && AreLevel([signs.Now.Replayed, other.Now.Replayed]) => HaltEvidence.Partner,
             _ => null,
         };
 
     /// <summary>
     /// True if the client or its witness advances. A witness below the client's slot does not count, because it only replays old blocks.
     /// </summary>
-    public static bool Moves(ReplaySigns signs) =>
+    public static bool Moves(ReplayEvidence signs) =>
         signs.Now != signs.Before || (signs.Witness is { } other && Moves(other) && other.Now.Replayed > signs.Now.Replayed);
 
     public static bool IsOld(TimeSpan? blockAge) => blockAge >= MinDuration;
@@ -48,7 +48,7 @@ internal static class ChainHalt
 }
 
 /// <summary>The evidence that a client has stalled because its cluster has halted.</summary>
-internal enum HaltSign
+internal enum HaltEvidence
 {
     /// <summary>The client reports that it is waiting for a supermajority after a cluster restart.</summary>
     Supermajority,

@@ -36,11 +36,11 @@ internal static class ValidatorAnswers
     }
 
     public static bool IsMethodMissing(string body) =>
-        JsonAnswer.Read(body, answer => answer["error"]["code"].Number == MethodNotFound ? body : null) is not null;
+        LenientJson.Read(body, answer => answer["error"]["code"].Number == MethodNotFound ? body : null) is not null;
 
-    public static string? Identity(string body) => JsonAnswer.Read(body, answer => Key(answer["result"]["identity"]));
+    public static string? Identity(string body) => LenientJson.Read(body, answer => Key(answer["result"]["identity"]));
 
-    public static NodeHealth? Health(string body) => JsonAnswer.Read(body, answer =>
+    public static NodeHealth? Health(string body) => LenientJson.Read(body, answer =>
         {
             var text = answer["result"].Text ?? answer["error"]["message"].Text;
             if (text is null)
@@ -52,7 +52,7 @@ internal static class ValidatorAnswers
             return new NodeHealth(text, slotsBehind >= 0 ? slotsBehind : null);
         });
 
-    public static EpochPosition? Epoch(string body) => JsonAnswer.Read(body, answer =>
+    public static EpochPosition? Epoch(string body) => LenientJson.Read(body, answer =>
         {
             var result = answer["result"];
             if (result["slotIndex"].Number is not { } index || result["slotsInEpoch"].Number is not { } length)
@@ -71,13 +71,13 @@ internal static class ValidatorAnswers
 
     /// <returns>Empty for a validator without leader slots in this epoch, for which Agave 4.4 and later return an error.</returns>
     public static IReadOnlyList<long>? LeaderSlots(string body, string identity) =>
-        JsonAnswer.Read<IReadOnlyList<long>>(body, answer =>
+        LenientJson.Read<IReadOnlyList<long>>(body, answer =>
             answer["result"].IsObject || answer["error"]["code"].Number == IdentityNotInSchedule
                 ? [.. answer["result"][identity].Items.Select(slot => slot.Number).OfType<long>()]
                 : null
         );
 
-    public static StakeBalance? Stake(string body) => JsonAnswer.Read(body, answer =>
+    public static StakeBalance? Stake(string body) => LenientJson.Read(body, answer =>
         {
             var current = Sum(answer["result"]["current"]);
             var delinquent = Sum(answer["result"]["delinquent"]);
@@ -85,7 +85,7 @@ internal static class ValidatorAnswers
         });
 
     public static SlotCount? Slot(string body) =>
-        JsonAnswer.Read(body, answer => answer["result"].Number is >= 0 and var slot ? new SlotCount(slot) : null);
+        LenientJson.Read(body, answer => answer["result"].Number is >= 0 and var slot ? new SlotCount(slot) : null);
 
     /// <returns>A result without a slot if the client does not have the method.</returns>
     public static SlotCount? OptionalSlot(string body) => IsMethodMissing(body) ? new(null) : Slot(body);
@@ -97,7 +97,7 @@ internal static class ValidatorAnswers
         const string Header = "date:";
         var date = response.Split("\r\n").FirstOrDefault(line => line.StartsWith(Header, StringComparison.OrdinalIgnoreCase));
         DateTimeOffset? answered = DateTimeOffset.TryParse(date?[Header.Length..], CultureInfo.InvariantCulture, out var at) ? at : null;
-        return JsonAnswer.Read(Body(response) ?? "", answer =>
+        return LenientJson.Read(Body(response) ?? "", answer =>
             answer["result"]["value"]["data"]["parsed"]["info"]["unixTimestamp"].Number is >= 0 and <= uint.MaxValue and var seconds
                 ? new BlockTime(DateTimeOffset.FromUnixTimeSeconds(seconds), answered)
                 : null
@@ -106,7 +106,7 @@ internal static class ValidatorAnswers
 
     /// <summary>Reads from getVoteAccounts how many slots the validator's last vote is behind the median of the other validators.</summary>
     /// <returns>A record without values if the validator has no vote account or the client does not have the method.</returns>
-    public static VoteRecord? Votes(string body, string identity) => JsonAnswer.Read(body, answer =>
+    public static VoteRecord? Votes(string body, string identity) => LenientJson.Read(body, answer =>
         {
             if (answer["error"]["code"].Number == MethodNotFound)
             {
@@ -122,11 +122,11 @@ internal static class ValidatorAnswers
             bool? isDelinquent = hasVoteAccount ? !current.Items.Any(IsOwn) : null;
             return current.IsList ? new VoteRecord(lag, isDelinquent) : null;
 
-            bool IsOwn(JsonAnswer account) => account["nodePubkey"].Text == identity;
+            bool IsOwn(LenientJson account) => account["nodePubkey"].Text == identity;
         });
 
     /// <summary>Finds a vote account in getVoteAccounts by its address or, if the address is null, by its identity.</summary>
-    public static VoteAccount? Account(string body, string? address, string identity) => JsonAnswer.Read(body, answer =>
+    public static VoteAccount? Account(string body, string? address, string identity) => LenientJson.Read(body, answer =>
         {
             var current = answer["result"]["current"];
             var delinquent = answer["result"]["delinquent"];
@@ -142,7 +142,7 @@ internal static class ValidatorAnswers
         });
 
     /// <summary>Reads the identities of all accounts from getVoteAccounts.</summary>
-    public static HashSet<string?>? Voters(string body) => JsonAnswer.Read(body, answer =>
+    public static HashSet<string?>? Voters(string body) => LenientJson.Read(body, answer =>
         {
             var current = answer["result"]["current"];
             var delinquent = answer["result"]["delinquent"];
@@ -151,17 +151,17 @@ internal static class ValidatorAnswers
 
     /// <summary>Reads getClusterNodes.</summary>
     public static IReadOnlyList<GossipNode>? Gossip(string body) =>
-        JsonAnswer.Read<IReadOnlyList<GossipNode>>(body, answer =>
+        LenientJson.Read<IReadOnlyList<GossipNode>>(body, answer =>
             answer["result"] is { IsList: true } nodes
                 ? [.. nodes.Items.Select(node => new GossipNode(Key(node["pubkey"]), node["clientId"].Text, node["version"].Text))]
                 : null
         );
 
     public static Balance? Balance(string body) =>
-        JsonAnswer.Read(body, answer => answer["result"]["value"].Number is >= 0 and var lamports ? new Balance(lamports) : null);
+        LenientJson.Read(body, answer => answer["result"]["value"].Number is >= 0 and var lamports ? new Balance(lamports) : null);
 
     /// <summary>Parses getBlockProduction, which omits an identity that has not been leader yet.</summary>
-    public static BlockProduction? Production(string body, string identity) => JsonAnswer.Read(body, answer => answer["result"]["value"][
+    public static BlockProduction? Production(string body, string identity) => LenientJson.Read(body, answer => answer["result"]["value"][
                 "byIdentity"
             ]
                 is not { IsObject: true } leaders
@@ -185,9 +185,9 @@ internal static class ValidatorAnswers
     /// <summary>
     /// True if the account may vote in this epoch. That depends on its ranking one epoch earlier, not on its current stake.
     /// </summary>
-    private static bool IsAdmitted(JsonAnswer account) => account["epochVoteAccount"].Flag != false;
+    private static bool IsAdmitted(LenientJson account) => account["epochVoteAccount"].Flag != false;
 
-    private static double Sum(JsonAnswer accounts) =>
+    private static double Sum(LenientJson accounts) =>
         accounts.Items.Sum(account => Math.Max(0, (double)(account["activatedStake"].Number ?? 0)));
 
     /// <summary>
@@ -195,7 +195,7 @@ internal static class ValidatorAnswers
     /// </summary>
     public static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 
-    private static string? Key(JsonAnswer answer) => answer.Text is { } key && IsKey(key) ? key : null;
+    private static string? Key(LenientJson answer) => answer.Text is { } key && IsKey(key) ? key : null;
 }
 
 internal sealed record GossipNode(string? Identity, string? Client, string? Version)

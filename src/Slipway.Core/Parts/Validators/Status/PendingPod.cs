@@ -5,7 +5,7 @@ internal static class PendingPod
 {
     /// <param name="pod">Null if the StatefulSet has no pod.</param>
     /// <returns>Null if a container has run.</returns>
-    public static Advice? Explain(SetView set, PodView? pod, KubernetesNode? node)
+    public static Advice? Explain(StatefulSetView set, PodView? pod, KubernetesNode? node)
     {
         if (pod is not null && HasLog(pod))
         {
@@ -29,15 +29,15 @@ internal static class PendingPod
         }
 
         var schedulingObstacle = pod.Node is null && node is not null ? FindSchedulingObstacle(set, node) : null;
-        return PodTrouble.Find(pod)
+        return PodProblemFinder.Find(pod)
             ?? schedulingObstacle
             ?? new("its pod has not started", WaitOrDescribe($"pod -n {set.PodId.Namespace} {set.PodId.Name}"));
     }
 
-    private static Advice? FindSchedulingObstacle(SetView set, KubernetesNode node) =>
+    private static Advice? FindSchedulingObstacle(StatefulSetView set, KubernetesNode node) =>
         node is { IsCordoned: true, IsCordonedByUs: true }
             ? new("Slipway has cordoned its node", new("unless a run is still in progress, run", AdvisedCommand.Up))
-            : PodTrouble.FindOnNode(set, node);
+            : PodProblemFinder.FindOnNode(set, node);
 
     /// <summary>
     /// True if a container has a useful log. Init containers that succeeded are ignored, because their logs explain nothing.

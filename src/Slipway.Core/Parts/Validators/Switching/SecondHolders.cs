@@ -6,7 +6,7 @@ internal static class SecondHolders
     /// <summary>Checks whether a StatefulSet's pod would ignore its record and start with another validator's staked key.</summary>
     /// <param name="sets">All validators of the cluster.</param>
     /// <returns>An obstacle whose text continues a sentence that starts with "its validator"; null if there is none.</returns>
-    public static Advice? Find(SetView set, IEnumerable<SetView> sets)
+    public static Advice? Find(StatefulSetView set, IEnumerable<StatefulSetView> sets)
     {
         if (set.Template.ObeysRecord || sets.FirstOrDefault(other => IsRival(set, other)) is not { } rival)
         {
@@ -21,7 +21,7 @@ internal static class SecondHolders
         );
     }
 
-    private static bool IsRival(SetView set, SetView other)
+    private static bool IsRival(StatefulSetView set, StatefulSetView other)
     {
         if (other.Id == set.Id || other.IsScaledToZero || other.VoteAccount is null)
         {

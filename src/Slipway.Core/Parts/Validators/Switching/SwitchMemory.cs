@@ -72,7 +72,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     /// <summary>Records that the member did not respond. The first call starts its timer.</summary>
     /// <returns>True once the member has been unresponsive for long enough.</returns>
-    public bool NoteSilence(PairMember member, Asked asked, TimeSpan needed)
+    public bool NoteSilence(PairMember member, RequestTime asked, TimeSpan needed)
     {
         if (!_silences.TryGetValue(member.Node, out var silence))
         {

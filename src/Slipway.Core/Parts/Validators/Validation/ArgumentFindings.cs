@@ -239,7 +239,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             AgaveOption.RpcAddress => CheckRpcAddress(option),
             AgaveOption.PohCpu when !_request.PinsPohByCpuId => CheckCpuIndex(option),
             AgaveOption.PohCpu or AgaveOption.XdpCpus => CheckCpus(option),
-            AgaveOption.XdpZeroCopy => ZeroCopy.Check(pod, option),
+            AgaveOption.XdpZeroCopy => ZeroCopyFindings.Check(pod, option),
             _ => OptionValueFindings.Check(pod, option),
         };
 

@@ -19,7 +19,7 @@ internal sealed record DataFolders(IReadOnlyList<string> Emptied, IReadOnlyList<
     ];
 
     /// <returns>Null if a directory might not be on a data disk, or if a path inside it depends on a variable.</returns>
-    public static DataFolders? Find(SetView set)
+    public static DataFolders? Find(StatefulSetView set)
     {
         var pod = set.Template.Spec;
         var paths = (

@@ -24,7 +24,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
     internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> workloads)
     {
         var keys = ValidatorManifest.KeysOf(node);
-        var own = SetView.Pick(workloads).Where(set => set.Node == node.Name).ToList();
+        var own = StatefulSetView.Pick(workloads).Where(set => set.Node == node.Name).ToList();
         var sharing = workloads
             .Except(own.Select(set => set.Manifest))
             .Where(other => Names(other.Content["spec"], keys) && !own.Exists(set => IsPodOf(set, other)))
@@ -47,7 +47,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
     }
 
     /// <summary>True if the spec, the Node's label or a StatefulSet indicates that the node has a validator.</summary>
-    internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<SetView> sets) =>
+    internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<StatefulSetView> sets) =>
         node.Client != ValidatorClient.None
         || cluster.NodeFor(node)?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
         || sets.WantedOn(node).Any();
@@ -106,7 +106,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         return $"{warning}. {newDisk}";
     }
 
-    private static bool IsPodOf(SetView set, Manifest other) =>
+    private static bool IsPodOf(StatefulSetView set, Manifest other) =>
         other.Id.Namespace == set.Id.Namespace
         && (other.Content["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner =>
             (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name

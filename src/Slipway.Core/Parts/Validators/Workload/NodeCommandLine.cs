@@ -34,7 +34,7 @@ internal sealed class NodeCommandLine
         }
 
         _hasUnlistedVariables = validator.VariablesFrom.Count > 0 || patched.FieldItems("envFrom").Any();
-        var leftovers = new PastedLeftovers(
+        var leftovers = new PastedOptionFilter(
             spec,
             validator,
             [.. patched.FieldItems("volumeMounts").Select(mount => mount.FieldText("mountPath"))]
@@ -124,7 +124,7 @@ internal sealed class NodeCommandLine
             .KnownValidators.Except(Parse(given).Where(option => option.Name == AgaveOption.KnownValidator).SelectMany(one => one.Values))
             .Select(identity => new Argument($"{AgaveOption.KnownValidator}={identity}", $"knownValidators.{identity}"));
 
-    private List<Argument> Read(WrittenArguments written, string key, PastedLeftovers leftovers)
+    private List<Argument> Read(WrittenArguments written, string key, PastedOptionFilter leftovers)
     {
         List<Argument> arguments = [.. written.Words.SelectMany(word => Expand(word, key))];
         var dropped = written.IsPasted ? leftovers.Find(Parse(arguments)) : [];

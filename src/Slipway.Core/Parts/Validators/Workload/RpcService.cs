@@ -77,7 +77,7 @@ internal static class RpcService
             yield return ("websocket", policies.Rpc.First + 1);
         }
 
-        if (Opening.All(policies).FirstOrDefault(opening => opening is { Name: "geyser", Protocol: "tcp" })?.Ports is { } geyser)
+        if (PortOpening.All(policies).FirstOrDefault(opening => opening is { Name: "geyser", Protocol: "tcp" })?.Ports is { } geyser)
         {
             yield return ("geyser", geyser.First);
         }

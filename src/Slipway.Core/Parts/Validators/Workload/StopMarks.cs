@@ -32,7 +32,7 @@ internal static class StopMarks
     /// Adjusts the desired StatefulSet's replicas so that applying it neither undoes a current stop nor restores an earlier stop. A copy
     /// saved for rollback may date from an earlier stop.
     /// </summary>
-    public static SetView Keep(SetView wanted, SetView? live)
+    public static StatefulSetView Keep(StatefulSetView wanted, StatefulSetView? live)
     {
         if (live is not null && live.IsStoppedOnPurpose)
         {
@@ -42,7 +42,7 @@ internal static class StopMarks
         return wanted.IsStoppedOnPurpose ? Scale(wanted, 1) : wanted;
     }
 
-    public static SetView Scale(SetView set, int replicas)
+    public static StatefulSetView Scale(StatefulSetView set, int replicas)
     {
         var copy = set.Manifest.Content.DeepClone().AsObject();
         copy["spec"]!["replicas"] = replicas;

@@ -16,10 +16,10 @@ internal static class WorkPod
 
     private static readonly string[] s_volumesWithoutKeys = ["hostPath", "emptyDir", "configMap", "persistentVolumeClaim", "image"];
 
-    public static ManifestId IdOf(SetView set) => new("v1", "Pod", set.Id.Namespace, $"{set.Id.Name}-work");
+    public static ManifestId IdOf(StatefulSetView set) => new("v1", "Pod", set.Id.Namespace, $"{set.Id.Name}-work");
 
     /// <param name="node">The Node's name. The pod bypasses the scheduler, so it also runs on a cordoned node.</param>
-    public static Manifest Create(SetView set, string node, IReadOnlyList<string> command)
+    public static Manifest Create(StatefulSetView set, string node, IReadOnlyList<string> command)
     {
         var spec = set.Template.Spec!.DeepClone().AsObject();
         var validator = PodJson.FindContainer(spec)!;
@@ -62,7 +62,7 @@ internal static class WorkPod
     public static bool IsActive(PodView? pod) => pod is { HasFinished: false };
 
     /// <summary>True if an interrupted run left this pod behind with the same command, so the command need not be started again.</summary>
-    public static bool CanResume(PodView? pod, SetView set, IReadOnlyList<string> command) =>
+    public static bool CanResume(PodView? pod, StatefulSetView set, IReadOnlyList<string> command) =>
         pod is { Phase: not PodPhase.Failed, IsEnding: false }
         && pod.Spec.FieldItems("containers").FirstOrDefault() is { } container
         && container.FieldText("image") == set.Template.Image

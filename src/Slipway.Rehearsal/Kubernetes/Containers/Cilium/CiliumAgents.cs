@@ -163,7 +163,7 @@ internal sealed class CiliumAgents(
         return isJudged && !_connections.AllowsResolver(IPAddress.Parse(server)) ? ServerFailure : NoSuchName;
     }
 
-    private CommandAnswer Flows(AgentView agent, Func<JudgedConnection, bool> filter) =>
+    private CommandAnswer Flows(AgentView agent, Func<EvaluatedConnection, bool> filter) =>
         new(0, HubbleJson.Observe(agent, _connections.Judged, filter));
 
     /// <summary>Output of <c>stat</c>. The agent creates the file with the first refused flow.</summary>

@@ -35,9 +35,9 @@ internal static class HubbleJson
     /// <summary>
     /// Prints the flows: an unknown sender that tries a protected node's RPC port once a minute, followed by the probes' connections.
     /// </summary>
-    public static string Observe(AgentView agent, IEnumerable<JudgedConnection> attempts, Func<JudgedConnection, bool> filter)
+    public static string Observe(AgentView agent, IEnumerable<EvaluatedConnection> attempts, Func<EvaluatedConnection, bool> filter)
     {
-        JudgedConnection[] strangers =
+        EvaluatedConnection[] strangers =
             agent.SecondsUp < 60 ? [] : [new(agent.Now.AddSeconds(-(agent.SecondsUp % 60)), "192.0.2.100", agent.Address, 8899)];
         return string.Concat(
             strangers
@@ -49,7 +49,7 @@ internal static class HubbleJson
     }
 
     /// <summary>The flow log's last seconds, as Slipway's script prints them. It never grows large enough to be rotated.</summary>
-    public static string Log(AgentView agent, IEnumerable<JudgedConnection> attempts, long seconds) =>
+    public static string Log(AgentView agent, IEnumerable<EvaluatedConnection> attempts, long seconds) =>
         Observe(agent, attempts, attempt => !attempt.IsAllowed && attempt.Time >= agent.Now.AddSeconds(-seconds))
         + $$$"""{"flow_log":{"now":"{{{agent.Now.Timestamp()}}}","oldest":""}}"""
         + "\n";
@@ -61,7 +61,7 @@ internal static class HubbleJson
         return Flow(agent, new(time, "192.0.2.100", agent.Address, 8001) { IsAllowed = true }).ToJsonString(JsonAccess.Output) + "\n";
     }
 
-    private static JsonObject Flow(AgentView agent, JudgedConnection attempt)
+    private static JsonObject Flow(AgentView agent, EvaluatedConnection attempt)
     {
         var flow = new JsonObject
         {

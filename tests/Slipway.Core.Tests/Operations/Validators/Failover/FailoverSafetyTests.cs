@@ -55,7 +55,7 @@ public sealed class FailoverSafetyTests
 
         var news = await WatchAsync(bench, "Report", leads: true);
 
-        Assert.Equal(isAnnounced, news.Contains(NewsKind.WouldFailOver));
+        Assert.Equal(isAnnounced, news.Contains(ValidatorNotificationKind.WouldFailOver));
     }
 
     [Theory]
@@ -183,7 +183,7 @@ public sealed class FailoverSafetyTests
 
         var news = await WatchAsync(bench, "On", leads: true);
 
-        Assert.Contains(NewsKind.FailedOver, news);
+        Assert.Contains(ValidatorNotificationKind.FailedOver, news);
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class FailoverSafetyTests
         var start = new SwitchEntry(default, From: null, "w1", "test", "test");
         await new SwitchHistory(bench.Context.Kubernetes).AddAsync(PairBench.Validator, start, Cancel);
 
-        Assert.Contains(NewsKind.NeedsPerson, await WatchAsync(bench, "Off", leads: true));
+        Assert.Contains(ValidatorNotificationKind.NeedsPerson, await WatchAsync(bench, "Off", leads: true));
     }
 
     [Fact]
@@ -223,7 +223,10 @@ public sealed class FailoverSafetyTests
 
         var news = await WatchAsync(bench, "On", leads: true);
 
-        Assert.Equal([NewsKind.StoppedVoting, NewsKind.FailingOver, NewsKind.FailedOver], news);
+        Assert.Equal(
+            [ValidatorNotificationKind.StoppedVoting, ValidatorNotificationKind.FailingOver, ValidatorNotificationKind.FailedOver],
+            news
+        );
         Assert.Equal(HandedOver, bench.ChangeLog);
     }
 
@@ -270,9 +273,9 @@ public sealed class FailoverSafetyTests
         using var bench = PairBench.Create(situation);
         var run = bench.Context;
         var steps = new SwitchSteps(null!, run.Kubernetes, run.Effects, run.Log, run.Ports.Time);
-        var ladder = new HolderLadder(steps, run.Kubernetes, run.Effects, run.Log, run.Ports.Time);
+        var ladder = new HolderTerminator(steps, run.Kubernetes, run.Effects, run.Log, run.Ports.Time);
         var pair = await bench.ObserveAsync();
-        var rights = new LadderRights
+        var rights = new TerminationOptions
         {
             MayWork = true,
             ConfirmAsync = _ => LogAsync("confirm"),
@@ -312,9 +315,9 @@ public sealed class FailoverSafetyTests
     }
 
     /// <summary>Runs the daemon's watch for 100 slots.</summary>
-    private static async Task<List<NewsKind>> WatchAsync(PairBench bench, string mode, bool leads)
+    private static async Task<List<ValidatorNotificationKind>> WatchAsync(PairBench bench, string mode, bool leads)
     {
-        List<NewsKind> heard = [];
+        List<ValidatorNotificationKind> heard = [];
         var watch = new VoteWatch(new FakeFence(bench), news => heard.Add(news.Kind), bench.Runner.Ports.Time);
         while (bench.Slot < 1100)
         {

@@ -19,7 +19,7 @@ public sealed class WatchLoopTests : IDisposable
     [Fact]
     public async Task A_failover_cancels_the_repair_and_waits_until_that_has_released_its_lock()
     {
-        var due = new WatchPass(s_pause) { FailOverAsync = _ => Task.FromResult(new AttemptResult(AttemptEnd.Over)) };
+        var due = new WatchPass(s_pause) { FailOverAsync = _ => Task.FromResult(new AttemptResult(AttemptOutcome.Over)) };
         var loop = CreateLoop(() => due);
 
         var pass = await loop.RunRepairAsync(RepairAsync, s_pause, Cancel);

@@ -133,7 +133,7 @@ public sealed class BootstrapOnceTests : RunningEtcd
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var run = await ObserveAsync(Fake.Context(journal));
         afterPlan();
-        var phases = new RunPhases([DayZero.Phases.Single(phase => phase.Id == PhaseIds.Bootstrap)])
+        var phases = new RunPhases([UpPhases.Phases.Single(phase => phase.Id == PhaseIds.Bootstrap)])
         {
             Remaining = (_, _) => new Plan([], []),
         };

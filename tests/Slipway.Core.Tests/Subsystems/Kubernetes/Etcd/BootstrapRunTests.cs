@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Subsystems.Kubernetes.Etcd;
 
-public sealed class BootstrapRunTests : RunTests
+public sealed class BootstrapRunTests : RunTestBase
 {
     [Fact]
     public async Task A_bootstrap_that_the_node_forgot_is_asked_again_of_the_same_node()

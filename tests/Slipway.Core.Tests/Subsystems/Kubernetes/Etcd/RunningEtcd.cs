@@ -11,7 +11,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Kubernetes.Etcd;
 
 /// <summary>A running cluster with three etcd members, set up without the cost of a day-0 run.</summary>
-public abstract class RunningEtcd : RunTests
+public abstract class RunningEtcd : RunTestBase
 {
     protected RunningEtcd()
     {

@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Subsystems.Machines.Configs;
 
-public sealed class NetworkChangeRunTests : RunTests
+public sealed class NetworkChangeRunTests : RunTestBase
 {
     [Fact]
     public async Task A_network_change_that_cannot_be_tried_ends_the_run_before_its_first_change_unless_the_operator_accepts_the_loss()

@@ -32,7 +32,7 @@ public sealed class BootMenuTests : FourWorkers
     public async Task The_installer_does_not_run_while_the_broken_image_is_the_default_entry()
     {
         await BootFromMenuAsync();
-        var withoutRepair = new RunPhases([.. DayZero.Phases.Where(phase => phase.Id != PhaseIds.BootEntries)]);
+        var withoutRepair = new RunPhases([.. UpPhases.Phases.Where(phase => phase.Id != PhaseIds.BootEntries)]);
         using var journal = FileJournal.Start(World.Folder, World.Time);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => new Runner(World.Context(journal), withoutRepair).RunAsync(Cancel));

@@ -95,7 +95,7 @@ public sealed class InstallerPlannerTests
         {
             Archives = new Dictionary<string, ArchiveObservation> { [archive] = new("sha256:0a", 1, null) },
         };
-        var mark = WayBack.CreateMark(
+        var mark = RollbackRules.CreateMark(
             UpgradeStage.BeforeConfig,
             Spec,
             Spec.Nodes[1],

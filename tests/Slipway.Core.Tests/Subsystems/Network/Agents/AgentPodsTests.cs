@@ -5,7 +5,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Subsystems.Network.Agents;
 
-public sealed class AgentPodsTests : RunTests
+public sealed class AgentPodsTests : RunTestBase
 {
     private readonly FactStore _facts = new();
 

@@ -8,7 +8,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Cilium;
 
 /// <summary>The dead node w2 uses up the maxUnavailable of a DaemonSet, so Kubernetes replaces none of its pods.</summary>
-public sealed class DeadNodeRolloutTests : RunTests
+public sealed class DeadNodeRolloutTests : RunTestBase
 {
     private readonly List<string> _deleted = [];
 

@@ -12,7 +12,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Cilium;
 
 /// <summary>Flux, Argo CD or somebody's running helm has Cilium's release, and nobody fights them.</summary>
-public sealed class OwnerTests : DaemonTests
+public sealed class OwnerTests : DaemonTestBase
 {
     private const string Flux = """{"labels": {"helm.toolkit.fluxcd.io/name": "cilium"}}""";
     private const string Argo = """{"annotations": {"argocd.argoproj.io/tracking-id": "cilium:apps/DaemonSet:kube-system/cilium"}}""";

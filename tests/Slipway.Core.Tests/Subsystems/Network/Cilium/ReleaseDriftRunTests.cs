@@ -3,7 +3,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Subsystems.Network.Cilium;
 
-public sealed class ReleaseDriftRunTests : RunTests
+public sealed class ReleaseDriftRunTests : RunTestBase
 {
     [Fact]
     public async Task Objects_that_cannot_be_compared_are_unknown_and_stop_no_run()

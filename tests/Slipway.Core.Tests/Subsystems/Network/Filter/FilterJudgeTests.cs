@@ -157,7 +157,7 @@ public sealed class FilterJudgeTests
             }
         );
 
-        Assert.All([BlindFilter.Find(after), BlindFilter.Find(before, after)], found =>
+        Assert.All([UnparsedPacketDetector.Find(after), UnparsedPacketDetector.Find(before, after)], found =>
             Assert.True(isBlind == (found is not null), situation)
         );
 
@@ -182,7 +182,9 @@ public sealed class FilterJudgeTests
         var reason = Slipway.Agent.EnumNames.Format(Slipway.Xdp.Reason.NotIp);
 
         Assert.Matches(
-            FormattableString.Invariant($@"reason=.{reason}.* > {BlindFilter.MinRate}\)\n.* > {BlindFilter.MinShare}\n"),
+            FormattableString.Invariant(
+                $@"reason=.{reason}.* > {UnparsedPacketDetector.MinRate}\)\n.* > {UnparsedPacketDetector.MinShare}\n"
+            ),
             File.ReadAllText(Path.Combine(SourceTree.Root, "src/Slipway.Cli/Monitoring/prometheus/rules.yaml"))
         );
     }

@@ -12,7 +12,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 
 /// <summary>A change of Cilium or of a policy is done when the agents show its effect.</summary>
-public sealed class AgentEffectsTests : RunTests
+public sealed class AgentEffectsTests : RunTestBase
 {
     [Theory]
     [InlineData("old", "new", "lacks the present version of")]
@@ -142,7 +142,7 @@ public sealed class AgentEffectsTests : RunTests
         foreach (var text in (string[])["old", "old", "new"])
         {
             await UpAsync(text);
-            checksums.Add(await MeasuredNetwork.ReadAsync(Fake, Fake, Fake.Desired.Spec, ProvenCluster.Bench(1), Cancel));
+            checksums.Add(await NetworkChecksum.ReadAsync(Fake, Fake, Fake.Desired.Spec, ProvenCluster.Bench(1), Cancel));
         }
 
         Assert.Equal([true, true, false], checksums.Select(checksum => checksum == checksums[0]));

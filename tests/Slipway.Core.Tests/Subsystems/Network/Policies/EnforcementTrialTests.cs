@@ -11,7 +11,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 
 /// <summary>A node has to answer for 10 seconds with enforced policies, which a timer on it ends after a minute.</summary>
-public sealed class EnforcementTrialTests : RunTests
+public sealed class EnforcementTrialTests : RunTestBase
 {
     [Theory]
     [InlineData(0, 11)]

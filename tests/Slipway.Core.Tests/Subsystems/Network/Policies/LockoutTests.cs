@@ -17,7 +17,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 
 /// <summary>Policies are enforced only after a trial has shown that they do not lock the operator out.</summary>
-public sealed class LockoutTests : RunTests
+public sealed class LockoutTests : RunTestBase
 {
     /// <summary>The nodes whose trial has started, and whether it is still running.</summary>
     private readonly ConcurrentDictionary<string, bool> _trials = new();

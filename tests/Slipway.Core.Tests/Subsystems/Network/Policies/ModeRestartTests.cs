@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 
 /// <summary>Agents read the audit mode only when they start, and the chart restarts them only with rollOutCiliumPods.</summary>
-public sealed class ModeRestartTests : RunTests
+public sealed class ModeRestartTests : RunTestBase
 {
     [Theory]
     [InlineData(true, false, null, 1)]

@@ -6,7 +6,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 
-public sealed class PolicyRunTests : RunTests
+public sealed class PolicyRunTests : RunTestBase
 {
     [Fact]
     public async Task A_namespace_is_not_counted_as_a_policy()

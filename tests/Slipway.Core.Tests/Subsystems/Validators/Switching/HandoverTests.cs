@@ -170,7 +170,7 @@ public sealed class HandoverTests
             };
 
         PairMember Member(int index, string text) =>
-            new($"w{index + 1}", PairBench.Sets[index], new SetView(PairBench.Sets[index]).Template.Json.AsObject())
+            new($"w{index + 1}", PairBench.Sets[index], new StatefulSetView(PairBench.Sets[index]).Template.Json.AsObject())
             {
                 Identity = text.Split(' ')[0] is not "-" and var identity ? identity : null,
                 Record = HolderRecord.Parse(text.Split(' ', 2).ElementAtOrDefault(1) ?? ""),

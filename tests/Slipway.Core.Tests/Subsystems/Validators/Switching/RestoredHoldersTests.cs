@@ -48,7 +48,7 @@ public sealed class RestoredHoldersTests : RunningEtcd
     public async Task Workloads_that_ignore_the_record_are_deleted_except_on_the_holder()
     {
         var account = s_validator.VoteAccount!;
-        var current = new SetView(PairBench.Sets[1]);
+        var current = new StatefulSetView(PairBench.Sets[1]);
         var onSpare = CreateOldSet("w2", "/keys/vote.json");
         var sameAccount = CreateOldSet("w3", account);
         var oldPod = new Manifest(current.PodId, onSpare.Content["spec"]!["template"]!.AsObject());

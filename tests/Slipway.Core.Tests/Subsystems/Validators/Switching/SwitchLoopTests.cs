@@ -359,7 +359,7 @@ public sealed class SwitchLoopTests
     [Fact]
     public async Task An_old_identity_is_switched_and_rescued_and_gives_way_only_when_its_votes_have_stopped()
     {
-        using var bench = new PairBench { AccountIdentity = SimulatedKeys.Key("new") };
+        using var bench = new PairBench { AccountIdentity = SimulatedValidatorState.Key("new") };
         Assert.Null(await bench.SwitchAsync());
         bench.Clients.Inflict("w2", ClientFaults.Frozen);
         Assert.Null(await bench.SwitchAsync("w1"));

@@ -122,7 +122,9 @@ public sealed class BrokenValidatorTests : IDisposable
     {
         var renamed = Main with { Name = "prod", Image = "agave:v4.5.1" };
 
-        var restored = new SetView(RestoredValidators.Find([new(Set(Main, "w1"))], renamed, new(Set(renamed, "w1")))!).Template.Json;
+        var restored = new StatefulSetView(RestoredValidators.Find([new(Set(Main, "w1"))], renamed, new(Set(renamed, "w1")))!)
+            .Template
+            .Json;
 
         Assert.Equal(Main.Image, ValidatorSettings.FindImage(restored));
         Assert.Equal("prod-holder", $"{restored["spec"]!["volumes"]!.AsArray()[^1]!["configMap"]!["name"]}");
@@ -161,7 +163,10 @@ public sealed class BrokenValidatorTests : IDisposable
         foreach (var set in validators.SelectMany(validator => validator.Nodes.Select(node => Set(validator, node))))
         {
             await _world.ApplyAsync(set, Cancel);
-            await _world.ApplyAsync(new(new SetView(set).PodId, new SetView(set).Template.Json.DeepClone().AsObject()), Cancel);
+            await _world.ApplyAsync(
+                new(new StatefulSetView(set).PodId, new StatefulSetView(set).Template.Json.DeepClone().AsObject()),
+                Cancel
+            );
             await SetStatusAsync(set.Id.Name, """ "phase": "Running" """);
         }
 
@@ -171,7 +176,7 @@ public sealed class BrokenValidatorTests : IDisposable
         _world.OnExec = (node, words) =>
             words.Contains(HolderScripts.Name) ? new(0, $"{(node == _holder ? "holder" : "spare")} 5 x\n\n\n\n") : clients.Run(node, words);
         var run = _world.Context(new ReadOnlyJournal(_world.Folder.Path));
-        await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
+        await UpPhases.Gatherer(run).ObserveAllAsync(Cancel);
         return run;
     }
 }

@@ -12,7 +12,7 @@ public sealed class PreviousLogTests
     public async Task A_missing_previous_log_is_explained()
     {
         var cluster = Stub.Create<PairBench.ILoggingCluster>((_, _) => RefuseAsync());
-        var pod = new SetView(PairBench.Sets[0]).PodId;
+        var pod = new StatefulSetView(PairBench.Sets[0]).PodId;
         var reader = new PodLog(cluster, new(Tail: null, Follows: false, IsPrevious: true));
         var token = TestContext.Current.CancellationToken;
 
@@ -25,7 +25,7 @@ public sealed class PreviousLogTests
     [Fact]
     public async Task A_pod_that_was_never_scheduled_has_no_log()
     {
-        var set = new SetView(PairBench.Sets[0]);
+        var set = new StatefulSetView(PairBench.Sets[0]);
         var cluster = Stub.Create<PairBench.ILoggingCluster>((_, _) => Task.FromResult<JsonObject?>(set.Template.Json.AsObject()));
         var reader = new PodLog(cluster, new(Tail: null, Follows: false, IsPrevious: false));
         var token = TestContext.Current.CancellationToken;

@@ -161,7 +161,7 @@ public sealed class GuardTrialTests
         var probes = new RecordedProbes();
         await using var rehearsed = await RehearsedCluster.StartAsync(time, containers: probes);
         using var connector = PatientConnector.Create();
-        using var cluster = BusyPort.Create(connector.Connect(rehearsed.Access), time);
+        using var cluster = ClockPausingProxy.Create(connector.Connect(rehearsed.Access), time);
         await rehearsed.RunAgentAsync("worker-1");
         await rehearsed.RunAgentAsync("worker-2");
         var node = Stub.Create<ITalosNode>(() =>

@@ -18,7 +18,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Integration.Tests.Core.Operations.Daemon;
 
-public sealed class StoredSecretsTests : RunTests
+public sealed class StoredSecretsTests : RunTestBase
 {
     [Fact]
     public async Task All_that_a_run_stores_is_private_and_ignored_by_git()

@@ -10,7 +10,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Integration.Tests.Core.Operations.Restore;
 
-public sealed partial class EtcdRestoreTests : RunTests
+public sealed partial class EtcdRestoreTests : RunTestBase
 {
     [Fact]
     public async Task Dead_control_planes_that_only_discovery_knows_can_be_named_but_not_living_ones()

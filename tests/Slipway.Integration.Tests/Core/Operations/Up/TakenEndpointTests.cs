@@ -21,7 +21,10 @@ public sealed class TakenEndpointTests
         using var connector = PatientConnector.Create();
         using var world = new FakeCluster(controlPlanes: 1, workers: 0);
         var (spec, address) = (world.Desired.Spec, IPAddress.Parse("10.0.0.10"));
-        world.Endpoint = BusyPort.Create(connector.Connect(stranger.Access with { Ca = TestSecrets.Bundle.Etcd.Certificate }), world.Time);
+        world.Endpoint = ClockPausingProxy.Create(
+            connector.Connect(stranger.Access with { Ca = TestSecrets.Bundle.Etcd.Certificate }),
+            world.Time
+        );
         world.OnUpgrade = () => world.Endpoint = null;
         world.Desired = world.Desired with
         {

@@ -20,11 +20,11 @@ internal sealed class AttemptBackoff(TimeProvider time)
     {
         var seconds = result.End switch
         {
-            AttemptEnd.Failed => RetryIntervalSeconds,
+            AttemptOutcome.Failed => RetryIntervalSeconds,
 
             // A pause after the second aborted attempt in a row leaves time to notify the operators.
-            AttemptEnd.BrokenOff when _last?.Result.End == AttemptEnd.BrokenOff => 15,
-            AttemptEnd.Declined or AttemptEnd.Reported => 5,
+            AttemptOutcome.BrokenOff when _last?.Result.End == AttemptOutcome.BrokenOff => 15,
+            AttemptOutcome.Declined or AttemptOutcome.Reported => 5,
             _ => 0,
         };
         _last = new(result, new Moment(time), TimeSpan.FromSeconds(seconds));

@@ -16,7 +16,7 @@ internal sealed class FailoverAttempt(
     PairAccess pairs,
     ICluster kubernetes,
     IPowerFence? fence,
-    Action<ValidatorNews> notify
+    Action<ValidatorNotification> notify
 )
 {
     private string Name => validator.Name;
@@ -32,12 +32,12 @@ internal sealed class FailoverAttempt(
         var last = await history;
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
-            return new(AttemptEnd.Declined, ExplainUnknownHolder(pair, tally, last));
+            return new(AttemptOutcome.Declined, ExplainUnknownHolder(pair, tally, last));
         }
 
         if (!await IsConfirmedAsync(pair, outage, cancellationToken))
         {
-            return new(AttemptEnd.Unproven);
+            return new(AttemptOutcome.Unproven);
         }
 
         var objection = FailoverRule.FindObjection(validator, pair, outage, last);
@@ -48,14 +48,14 @@ internal sealed class FailoverAttempt(
 
         if (objection is not null)
         {
-            return new(AttemptEnd.Declined, $"There is no failover: {objection}.");
+            return new(AttemptOutcome.Declined, $"There is no failover: {objection}.");
         }
 
         var holder = outage.Kind == OutageKind.NoVotes ? pair.On(outage.From!) : null;
         if (validator.Failover == FailoverMode.Report)
         {
             var cut = holder is { IsOutOfReach: true } && fence is not null ? $"cut the power of {outage.From} and " : "";
-            return new(AttemptEnd.Reported, $"With 'failover: on' the daemon would now {cut}move the identity to {outage.Target}.");
+            return new(AttemptOutcome.Reported, $"With 'failover: on' the daemon would now {cut}move the identity to {outage.Target}.");
         }
 
         var request = new SwitchRequest(validator, outage.Target)
@@ -67,7 +67,7 @@ internal sealed class FailoverAttempt(
             LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
         };
 
-        return new(AttemptEnd.Due)
+        return new(AttemptOutcome.Due)
         {
             FailOverAsync = token => runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, token), token),
         };
@@ -102,7 +102,7 @@ internal sealed class FailoverAttempt(
         var closed = await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
         if (closed is { IsFailover: true } && (isFirstMessage || closed.Result == SwitchResult.Unfinished))
         {
-            notify(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
+            notify(new(ValidatorNotificationKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
         }
     }
 
@@ -151,17 +151,17 @@ internal sealed class FailoverAttempt(
             return error.Kind is SwitchFault.CalledOff ? CallOff(error.Message) : DescribeFailure(error, outage);
         }
 
-        notify(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}."));
-        return new(AttemptEnd.Over);
+        notify(new(ValidatorNotificationKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}."));
+        return new(AttemptOutcome.Over);
 
         AttemptResult CallOff(string reason)
         {
             if (guard.HasBegun)
             {
-                notify(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {reason}."));
+                notify(new(ValidatorNotificationKind.CalledOff, Name, $"The failover of {Name} is called off: {reason}."));
             }
 
-            return new(AttemptEnd.Over);
+            return new(AttemptOutcome.Over);
         }
     }
 
@@ -173,13 +173,16 @@ internal sealed class FailoverAttempt(
             : $"The daemon runs the fence again {AttemptBackoff.RetryIntervalText}.";
         return SwitchFailures.KindOf(error) switch
         {
-            SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptEnd.BrokenOff, $"The failover was broken off: {cause}."),
-            SwitchFault.NotEnded when error.Node != outage.Target => new(AttemptEnd.Failed, $"The failover has failed: {cause}. {outlook}"),
+            SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptOutcome.BrokenOff, $"The failover was broken off: {cause}."),
+            SwitchFault.NotEnded when error.Node != outage.Target => new(
+                AttemptOutcome.Failed,
+                $"The failover has failed: {cause}. {outlook}"
+            ),
             SwitchFault.TermRefused => new(
-                AttemptEnd.Failed,
+                AttemptOutcome.Failed,
                 $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again {AttemptBackoff.RetryIntervalText}."
             ),
-            _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
+            _ => new(AttemptOutcome.Failed, $"The failover has failed: {cause}."),
         };
     }
 
@@ -188,13 +191,13 @@ internal sealed class FailoverAttempt(
 }
 
 /// <param name="Remark">Explains why the daemon does not restore the votes; null if the validator's state explains it.</param>
-internal sealed record AttemptResult(AttemptEnd End, string? Remark = null)
+internal sealed record AttemptResult(AttemptOutcome End, string? Remark = null)
 {
     /// <summary>Runs the failover and returns the attempt's result. Null unless a failover is due.</summary>
     public Func<CancellationToken, Task<AttemptResult>>? FailOverAsync { get; init; }
 }
 
-internal enum AttemptEnd
+internal enum AttemptOutcome
 {
     /// <summary>The spare does not confirm the outage yet.</summary>
     Unproven,

@@ -15,7 +15,7 @@ internal sealed class FailoverGuard(
     DaemonRecords records,
     EffectRecorder effects,
     IPowerFence? fence,
-    Action<ValidatorNews> notify,
+    Action<ValidatorNotification> notify,
     TimeProvider time
 ) : ISwitchGuard
 {
@@ -41,7 +41,7 @@ internal sealed class FailoverGuard(
         PairObservation first,
         Outage outage,
         IPowerFence? fence,
-        Action<ValidatorNews> notify
+        Action<ValidatorNotification> notify
     ) => new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), new(run.Kubernetes), run.Effects, fence, notify, run.Ports.Time);
 
     /// <summary>
@@ -84,7 +84,9 @@ internal sealed class FailoverGuard(
         {
             HasBegun = true;
             var action = $"move the identity of {Name} to {outage.Target}";
-            notify(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {action}, because {outage.Reason}."));
+            notify(
+                new(ValidatorNotificationKind.FailingOver, Name, $"Failover: the daemon is about to {action}, because {outage.Reason}.")
+            );
         }
     }
 
@@ -111,7 +113,7 @@ internal sealed class FailoverGuard(
         ThrowUnlessOutageLasts(pair, votes, holderSlot);
     }
 
-    public LadderRights FindRights(PairObservation pair, PairMember member)
+    public TerminationOptions FindRights(PairObservation pair, PairMember member)
     {
         // The target is never fenced, because it may be the last machine that can vote.
         if (member.Node == outage.Target)
@@ -119,7 +121,7 @@ internal sealed class FailoverGuard(
             return new();
         }
 
-        var rights = new LadderRights { ConfirmAsync = token => ConfirmAsync(pair, member, token) };
+        var rights = new TerminationOptions { ConfirmAsync = token => ConfirmAsync(pair, member, token) };
         if (fence is null)
         {
             return rights;
@@ -133,7 +135,13 @@ internal sealed class FailoverGuard(
 
     private async Task FenceAsync(PairObservation pair, string node, string cause, bool isPodDeleted, CancellationToken cancellationToken)
     {
-        notify(new(NewsKind.CuttingPower, Name, $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."));
+        notify(
+            new(
+                ValidatorNotificationKind.CuttingPower,
+                Name,
+                $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."
+            )
+        );
         _hasUnfinishedFence = true;
         await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, isPodDeleted, cancellationToken));
 
@@ -181,7 +189,7 @@ internal sealed class FailoverGuard(
         }
 
         var caution = $"Before you switch it on again, take a new etcd snapshot. If {Name} is not voting, also pause the daemon first";
-        notify(new(NewsKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
+        notify(new(ValidatorNotificationKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
     }
 
     /// <summary>Waits for the first of two tasks, and cancels the other. Returns true if the watch interrupted the work.</summary>

@@ -22,7 +22,7 @@ internal sealed class ObservationSchedule(TimeProvider time)
 
     public void RestartVoteTimeout(Moment start) => _voteExpectedSince = start;
 
-    public bool IsVoteOverdue(Asked asked) => asked.IsAfter(_voteExpectedSince, s_voteTimeout);
+    public bool IsVoteOverdue(RequestTime asked) => asked.IsAfter(_voteExpectedSince, s_voteTimeout);
 
     /// <summary>Starts a new interval if a trigger has changed or the last interval has passed.</summary>
     /// <returns>True if the caller should observe the pair now.</returns>

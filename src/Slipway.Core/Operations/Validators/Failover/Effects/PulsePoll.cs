@@ -12,14 +12,14 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     public static TimeSpan FastInterval { get; } = TimeSpan.FromSeconds(0.5);
 
     /// <returns>The validator's StatefulSets; null if the Kubernetes API does not respond.</returns>
-    public async Task<List<SetView>?> RunAsync(CancellationToken cancellationToken)
+    public async Task<List<StatefulSetView>?> RunAsync(CancellationToken cancellationToken)
     {
         var sets = await FindSetsAsync(cancellationToken);
         await PollClientsAsync(sets ?? [], cancellationToken);
         return sets;
     }
 
-    private async Task<List<SetView>?> FindSetsAsync(CancellationToken cancellationToken)
+    private async Task<List<StatefulSetView>?> FindSetsAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -32,7 +32,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
         }
     }
 
-    private async Task PollClientsAsync(List<SetView> sets, CancellationToken cancellationToken)
+    private async Task PollClientsAsync(List<StatefulSetView> sets, CancellationToken cancellationToken)
     {
         using var pending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var requests = sets.DistinctBy(set => set.Node).ToDictionary(set => set, set => ReadPulseAsync(set, pending.Token));
@@ -51,7 +51,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     /// <param name="requests">The latest request to each client. Polling a spare again replaces its entry.</param>
     /// <returns>True if the wait ended early, because the spare's pulses show that the votes have stopped.</returns>
     private async Task<bool> PollSpareWhileWaitingAsync(
-        Dictionary<SetView, Task<Pulse?>> requests,
+        Dictionary<StatefulSetView, Task<Pulse?>> requests,
         CancellationToken requestToken,
         CancellationToken cancellationToken
     )
@@ -86,7 +86,9 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     }
 
     /// <returns>The first client whose request has completed; null if there is none, or if it did not respond as a spare.</returns>
-    private static async Task<(SetView Set, Pulse Pulse)?> FindRespondingSpareAsync(Dictionary<SetView, Task<Pulse?>> requests)
+    private static async Task<(StatefulSetView Set, Pulse Pulse)?> FindRespondingSpareAsync(
+        Dictionary<StatefulSetView, Task<Pulse?>> requests
+    )
     {
         var responder = requests.Keys.FirstOrDefault(set => requests[set].IsCompleted);
         if (responder is null || await requests[responder] is not { IsHolder: false } pulse)
@@ -98,7 +100,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     }
 
     /// <returns>The latest pulse of each node that has responded.</returns>
-    private static async Task<Dictionary<string, Pulse>> CollectPulsesAsync(Dictionary<SetView, Task<Pulse?>> requests)
+    private static async Task<Dictionary<string, Pulse>> CollectPulsesAsync(Dictionary<StatefulSetView, Task<Pulse?>> requests)
     {
         var responses = await Task.WhenAll(requests.Values);
         var pulses = new Dictionary<string, Pulse>();
@@ -114,7 +116,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     }
 
     /// <returns>Null if the client does not respond.</returns>
-    private async Task<Pulse?> ReadPulseAsync(SetView set, CancellationToken cancellationToken)
+    private async Task<Pulse?> ReadPulseAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         var shell = ClientShell.ForWitness(kubernetes, set, TimeoutSeconds);
         await shell.ReadPodAsync(cancellationToken);

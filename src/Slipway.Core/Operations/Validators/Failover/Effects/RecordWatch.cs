@@ -7,7 +7,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>Repairs a persistent <see cref="RecordFault"/> of one validator, as far as the spec allows.</summary>
-internal sealed class RecordWatch(Action<ValidatorNews> notify)
+internal sealed class RecordWatch(Action<ValidatorNotification> notify)
 {
     /// <summary>
     /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before the term.
@@ -18,7 +18,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> notify)
         ValidatorSpec validator,
         OperationRunner runner,
         PairObservation pair,
-        Asked asked,
+        RequestTime asked,
         CancellationToken cancellationToken
     )
     {
@@ -58,7 +58,13 @@ internal sealed class RecordWatch(Action<ValidatorNews> notify)
         if (repaired is not null)
         {
             var action = repaired.Kind == RecordFaultKind.TwoHolders ? "ended the older holder" : "put back the term";
-            notify(new(NewsKind.Mended, validator.Name, $"The daemon has {action} of {validator.Name}. It found that {repaired.Cause}."));
+            notify(
+                new(
+                    ValidatorNotificationKind.Mended,
+                    validator.Name,
+                    $"The daemon has {action} of {validator.Name}. It found that {repaired.Cause}."
+                )
+            );
         }
     }
 

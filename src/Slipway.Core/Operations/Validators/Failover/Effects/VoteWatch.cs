@@ -8,10 +8,10 @@ namespace Slipway.Core.Failover.Effects;
 
 /// <summary>
 /// Watches one vote account for the daemon. It polls the validator's clients, starts a <see cref="FailoverAttempt"/> when the holder
-/// appears to have failed, and passes the validator's state to <see cref="VoteNews"/>. It keeps polling while the daemon acts.
+/// appears to have failed, and passes the validator's state to <see cref="ValidatorNotifier"/>. It keeps polling while the daemon acts.
 /// </summary>
 /// <param name="notify">Sends a notification. It must not block.</param>
-internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify, TimeProvider time)
+internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification> notify, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
@@ -22,7 +22,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     private static readonly TimeSpan s_intervalWithoutFailover = TimeSpan.FromSeconds(5);
 
     private readonly VoteTally _tally = new();
-    private readonly VoteNews _news = new(notify, time);
+    private readonly ValidatorNotifier _news = new(notify, time);
     private readonly ObservationSchedule _schedule = new(time);
     private readonly AttemptBackoff _backoff = new(time);
 
@@ -79,8 +79,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return pass.Pause;
     }
 
-    /// <inheritdoc cref="VoteNews.ReportDaemonProblem"/>
-    public void ReportDaemonProblem(ValidatorNews news) => _news.ReportDaemonProblem(news);
+    /// <inheritdoc cref="ValidatorNotifier.ReportDaemonProblem"/>
+    public void ReportDaemonProblem(ValidatorNotification news) => _news.ReportDaemonProblem(news);
 
     /// <summary>Polls once, and observes the pair if that is due. It changes nothing in the cluster.</summary>
     private async Task<WatchPass> WatchAsync(
@@ -108,7 +108,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     }
 
     /// <inheritdoc cref="PulsePoll.RunAsync"/>
-    private async Task<List<SetView>?> PollAsync(
+    private async Task<List<StatefulSetView>?> PollAsync(
         ValidatorSpec validator,
         RunContext readOnly,
         bool leads,
@@ -126,7 +126,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     private static TimeSpan UsualInterval(ValidatorSpec validator) =>
         validator.Failover == FailoverMode.Off ? s_intervalWithoutFailover : s_interval;
 
-    private void TrackVotes(List<SetView>? sets, Moment polledAt)
+    private void TrackVotes(List<StatefulSetView>? sets, Moment polledAt)
     {
         if (sets is null || sets.Count > 0)
         {
@@ -158,7 +158,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     }
 
     /// <summary>Checks whether the tally is still undecided. Observing a dead node takes seconds, and would delay the count.</summary>
-    private bool NeedsMorePulses(Asked asked)
+    private bool NeedsMorePulses(RequestTime asked)
     {
         if (_tally.IsSuspect)
         {
@@ -178,7 +178,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     private async Task<WatchPass> ObserveAndDecideAsync(
         ValidatorSpec validator,
         OperationRunner runner,
-        List<SetView> sets,
+        List<StatefulSetView> sets,
         bool leads,
         CancellationToken cancellationToken
     )
@@ -253,7 +253,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
     }
 
-    private void ReportStep(ValidatorNews step)
+    private void ReportStep(ValidatorNotification step)
     {
         if (_failover == FailoverStage.Waiting)
         {
@@ -266,7 +266,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     private Task<PairObservation> ObserveAsync(
         ValidatorSpec validator,
         PairAccess pairs,
-        List<SetView> sets,
+        List<StatefulSetView> sets,
         CancellationToken cancellationToken
     )
     {
@@ -321,7 +321,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         // If the votes have resumed meanwhile, the next poll must still end this attempt's backoff.
         _isInOutage |= wasInOutage;
         _backoff.Start(result);
-        if (result.End == AttemptEnd.Over)
+        if (result.End == AttemptOutcome.Over)
         {
             _schedule.RestartVoteTimeout(new Moment(time));
             _tally.Restart();
@@ -351,7 +351,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
     }
 
-    private void ReportMissingSets(ValidatorSpec validator, bool isApiDown, Asked asked)
+    private void ReportMissingSets(ValidatorSpec validator, bool isApiDown, RequestTime asked)
     {
         if (!_schedule.IsVoteOverdue(asked))
         {
@@ -368,7 +368,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         ValidatorSpec validator,
         RunContext readOnly,
         PairObservation pair,
-        Asked asked,
+        RequestTime asked,
         bool leads,
         CancellationToken cancellationToken
     )
@@ -386,7 +386,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             condition = condition.WithoutSwitch();
         }
 
-        var context = new NewsContext
+        var context = new NotificationContext
         {
             Attempt = lastAttempt,
             HasNewVote = IsWorking,

@@ -96,7 +96,7 @@ internal sealed class SwitchPlanner(
         var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
 
         // Repeated failures are expected with two holders, because a client exits when it sees its duplicate.
-        return status.IsStuck || (status.IsStarting && pair.Rival is null && PodTrouble.HasFailedRepeatedly(holder.Pod));
+        return status.IsStuck || (status.IsStarting && pair.Rival is null && PodProblemFinder.HasFailedRepeatedly(holder.Pod));
     }
 
     /// <summary>
@@ -115,7 +115,7 @@ internal sealed class SwitchPlanner(
         }
 
         // Without a stored term, the pod waits and starts no client.
-        if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodTrouble.HasFailedRepeatedly(holder.Pod))
+        if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodProblemFinder.HasFailedRepeatedly(holder.Pod))
         {
             return false;
         }
@@ -188,7 +188,8 @@ internal sealed class SwitchPlanner(
     private async Task<bool> SeesNewVotesAsync(PairObservation pair, string witness, CancellationToken cancellationToken) =>
         pair.On(witness) is { IsLevel: true } && await waits.KeepsVotingAsync(pair, witness, cancellationToken) == true;
 
-    private bool HasLostHeartbeat(string node) => KubeletSigns.IsUnheard(facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node));
+    private bool HasLostHeartbeat(string node) =>
+        KubeletHealthRules.IsUnheard(facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node));
 
     private SlipwayException? FindTargetRefusal(PairObservation pair, string target)
     {

@@ -54,7 +54,7 @@ internal static class ValidatorRemoval
         return new Proposal(new Plan(phases.Plan(readOnly.Wanted, readOnly.Facts.Snapshot()), []), phases);
     }
 
-    private static PlannedAction CreateAction(PairObservation pair, List<SetView> sets, bool hasService)
+    private static PlannedAction CreateAction(PairObservation pair, List<StatefulSetView> sets, bool hasService)
     {
         var nodes = string.Join(" and ", sets.Select(set => set.Node));
         var objects = hasService ? "its StatefulSets and its Service" : "its StatefulSets";
@@ -76,7 +76,7 @@ internal static class ValidatorRemoval
     private static async Task RetireAsync(
         RunContext run,
         ValidatorSpec validator,
-        List<SetView> sets,
+        List<StatefulSetView> sets,
         bool hasService,
         CancellationToken cancellationToken
     )
@@ -99,7 +99,7 @@ internal static class ValidatorRemoval
         }
     }
 
-    private static string FindName(IReadOnlyList<SetView> sets, string validatorOrNode) =>
+    private static string FindName(IReadOnlyList<StatefulSetView> sets, string validatorOrNode) =>
         sets.Where(set => set.Pair == validatorOrNode)
             .Concat(sets.Where(set => set.Node == validatorOrNode))
             .Select(set => set.Pair)

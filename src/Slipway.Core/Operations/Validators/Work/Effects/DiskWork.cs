@@ -87,7 +87,7 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
     /// Describes where an emptied client gets its data. No combination of arguments is refused, because some operators fetch the data
     /// themselves.
     /// </summary>
-    public static string DescribeNextStart(SetView set) =>
+    public static string DescribeNextStart(StatefulSetView set) =>
         EmptyDisks.FindObstacle(set.Template.Options) ?? "at its next start it downloads a snapshot";
 
     /// <summary>
@@ -96,7 +96,7 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
     /// </summary>
     /// <param name="wanted">The validator's StatefulSet as the spec defines it.</param>
     /// <exception cref="SlipwayException">The spec has --wait-for-supermajority, but the deployed StatefulSet does not.</exception>
-    public static bool KeepsRole(WorkTarget target, SetView wanted)
+    public static bool KeepsRole(WorkTarget target, StatefulSetView wanted)
     {
         var changesCluster = (target.Set.Template.Genesis, wanted.Template.Genesis) is ({ } now, { } next) && now != next;
         if (changesCluster || !AwaitsSupermajority(wanted))
@@ -115,7 +115,7 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
         return true;
     }
 
-    private static bool AwaitsSupermajority(SetView set) => set.Template.Options.Any(option => option.Name == Supermajority);
+    private static bool AwaitsSupermajority(StatefulSetView set) => set.Template.Options.Any(option => option.Name == Supermajority);
 
     private Task MarkAsync(WorkTarget target, string mark, CancellationToken cancellationToken) =>
         effects.StepAsync(target.Name, $"mark it as {mark}", () =>

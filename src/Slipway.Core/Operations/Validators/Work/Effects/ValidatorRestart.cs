@@ -27,7 +27,7 @@ public static class ValidatorRestart
             }
 
             var sets = await readOnly.Kubernetes.ValidatorsAsync(cancellationToken);
-            List<(NodeSpec Node, SetView Set)> validators =
+            List<(NodeSpec Node, StatefulSetView Set)> validators =
             [
                 .. nodes.Where(node => mustHave || sets.WantedOn(node).Any()).Select(node => (node, FindSet(node, sets))),
             ];
@@ -56,7 +56,7 @@ public static class ValidatorRestart
             };
         };
 
-    private static SetView FindSet(NodeSpec node, IReadOnlyList<SetView> sets)
+    private static StatefulSetView FindSet(NodeSpec node, IReadOnlyList<StatefulSetView> sets)
     {
         var own = sets.WantedOn(node).ToList();
         if (own.Count == 1)

@@ -15,7 +15,7 @@ internal sealed class ValidatorStart(
     SuccessorFacts successors,
     SuccessorCheck check,
     ValidatorGate gate,
-    TroubleWatch troubles,
+    LastingFaultDetector troubles,
     WorkPods pods,
     RunLog log,
     RunClock clock
@@ -29,7 +29,7 @@ internal sealed class ValidatorStart(
             SuccessorFacts.For(run),
             SuccessorCheck.For(run),
             ValidatorGate.For(run),
-            TroubleWatch.For(run),
+            LastingFaultDetector.For(run),
             WorkPods.For(run),
             run.Log,
             run.Clock
@@ -107,7 +107,7 @@ internal sealed class ValidatorStart(
     }
 
     /// <summary>Checks the target against each validator that will be running once all targets have started.</summary>
-    private static void ThrowIfSecondHolder(WorkTarget target, IReadOnlyList<WorkTarget> targets, IReadOnlyList<SetView> sets)
+    private static void ThrowIfSecondHolder(WorkTarget target, IReadOnlyList<WorkTarget> targets, IReadOnlyList<StatefulSetView> sets)
     {
         var started = StopMarks.Scale(target.Set, 1);
         var afterStart = sets.Select(set => targets.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set);
@@ -118,7 +118,7 @@ internal sealed class ValidatorStart(
             ThrowIfConflicts(other, started);
         }
 
-        void ThrowIfConflicts(SetView set, SetView rival)
+        void ThrowIfConflicts(StatefulSetView set, StatefulSetView rival)
         {
             if (SecondHolders.Find(set, [rival]) is { } conflict)
             {

@@ -50,7 +50,7 @@ internal static class WorkOperations
         return targets;
     }
 
-    private static SetView ChooseSet(NodeSpec node, List<SetView> own)
+    private static StatefulSetView ChooseSet(NodeSpec node, List<StatefulSetView> own)
     {
         if (own is [var only])
         {
@@ -134,7 +134,7 @@ internal sealed record WorkStep(PlannedAction Action, Func<CancellationToken, Ta
 
 /// <summary>The Kubernetes objects of a node's validator. A missing object is null.</summary>
 /// <param name="Work">The validator's <see cref="WorkPod"/>.</param>
-internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, SetView Set, PodView? Pod, PodView? Work)
+internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, StatefulSetView Set, PodView? Pod, PodView? Work)
 {
     public string Name => Node.Name;
 

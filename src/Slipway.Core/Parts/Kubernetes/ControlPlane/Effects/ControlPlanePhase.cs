@@ -3,9 +3,9 @@ namespace Slipway.Core.ControlPlane.Effects;
 /// <summary>Waits until the Kubernetes API is ready at the cluster's endpoint or on a control plane.</summary>
 internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock) : Phase
 {
-    private readonly Dictionary<string, SideQuestion<string>> _pods = desired.ActiveControlPlanes.ToDictionary(
+    private readonly Dictionary<string, BackgroundQuery<string>> _pods = desired.ActiveControlPlanes.ToDictionary(
         node => node.Name,
-        node => new SideQuestion<string>(token => ApiServerPod.FindProblemAsync(fleet.Node(node), token), clock.Time, TimeSpan.Zero)
+        node => new BackgroundQuery<string>(token => ApiServerPod.FindProblemAsync(fleet.Node(node), token), clock.Time, TimeSpan.Zero)
     );
 
     public static ControlPlanePhase For(RunContext run) => new(KubernetesFacts.For(run), run.Ports.Fleet, run.Wanted, run.Facts, run.Clock);

@@ -275,7 +275,7 @@ internal sealed class CrashLoopDetector
     /// detector's own observation.
     /// </summary>
     /// <param name="now">A lower bound for the node's current time; null if the node does not report it.</param>
-    public string? Problem(IReadOnlyList<ControlPlanePod> pods, Asked asked, DateTimeOffset? now)
+    public string? Problem(IReadOnlyList<ControlPlanePod> pods, RequestTime asked, DateTimeOffset? now)
     {
         var young = pods.Where(pod => now is null || now - pod.Started < s_needed).ToList();
         var seen = string.Join(", ", young.Select(pod => $"{pod.Name} {pod.Started:O}"));

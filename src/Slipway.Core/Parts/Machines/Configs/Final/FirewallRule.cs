@@ -154,7 +154,7 @@ internal static class FirewallRule
             || request.Spec.FindForeignEndpoint() is not { } address
             || IPAddress.IsLoopback(address)
             || chain.Admits("tcp", ClusterSpec.ApiServerPort, rule => rule.Admits($"{Cidr.Host(address)}"))
-            || request.Patches.Prepend(request.BaseConfig).Any(file => FreeEndpoint.RunsOwnFailover(file?.Text ?? ""))
+            || request.Patches.Prepend(request.BaseConfig).Any(file => UnassignedEndpoint.RunsOwnFailover(file?.Text ?? ""))
         )
         {
             return;

@@ -19,16 +19,16 @@ public static class ConfigGenerator
         List<YamlMappingNode> documents = [];
         if (contract.KubernetesDocuments)
         {
-            documents.Add(DocumentsDialect.Main(request));
-            documents.AddRange(DocumentsDialect.ForEveryNode(request));
+            documents.Add(MultiDocumentConfigFormat.Main(request));
+            documents.AddRange(MultiDocumentConfigFormat.ForEveryNode(request));
             if (request.Role == NodeRole.ControlPlane)
             {
-                documents.AddRange(DocumentsDialect.ForControlPlanes(request));
+                documents.AddRange(MultiDocumentConfigFormat.ForControlPlanes(request));
             }
         }
         else
         {
-            documents.Add(ClassicDialect.Main(request, contract));
+            documents.Add(LegacyConfigFormat.Main(request, contract));
             if (contract.HostnameDocument)
             {
                 documents.Add(StableHostname());

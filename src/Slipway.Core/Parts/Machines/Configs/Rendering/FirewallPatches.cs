@@ -29,9 +29,9 @@ internal sealed class FirewallPatches
     {
         if (!_patches.TryGetValue(variant, out var patch))
         {
-            _values ??= FirewallFacts.Values(spec).ToDictionary(fact => fact.Name, fact => fact.Value, StringComparer.Ordinal);
+            _values ??= FirewallRuleBuilder.Values(spec).ToDictionary(fact => fact.Name, fact => fact.Value, StringComparer.Ordinal);
             patch = write(_values);
-            patch = patch with { Read = new ReadPatch(patch) };
+            patch = patch with { Read = new ParsedSharedPatch(patch) };
             _patches.Add(variant, patch);
         }
 
@@ -48,7 +48,7 @@ internal sealed class FirewallPatches
 }
 
 /// <summary>Address groups for Talos' own firewall.</summary>
-internal static class FirewallFacts
+internal static class FirewallRuleBuilder
 {
     /// <summary>Agave's default --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which also contains Firedancer's ports.</summary>
     private static readonly PortRange s_dynamic = new(8000, 10000);
@@ -140,7 +140,7 @@ internal static class FirewallFacts
     public static IEnumerable<YamlMappingNode> Openings(ClusterSpec spec, NodeSpec node) =>
         spec.Policies.Open.Count == 0 || !TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node)
             ? []
-            : from opening in Opening.All(spec.Policies)
+            : from opening in PortOpening.All(spec.Policies)
             where opening.Ports is not null
             group opening by (opening.Name, opening.Protocol) into rule
             select Tree.Document(
@@ -176,15 +176,15 @@ internal static class FirewallFacts
     }
 
     private static YamlSequenceNode Sources(ClusterSpec spec, IReadOnlyList<string> sources) =>
-        sources.Contains(Opening.Everybody)
+        sources.Contains(PortOpening.Everybody)
             ? Everybody(spec)
             : Subnets(
                 sources.SelectMany(source =>
                     source switch
                     {
-                        Opening.Operators => spec.Network.OperatorCidrs,
-                        Opening.Nodes => NodeAddresses.Collect(spec.Nodes),
-                        Opening.Cluster => [.. NodeAddresses.Collect(spec.Nodes), .. PodRanges.For(spec)],
+                        PortOpening.Operators => spec.Network.OperatorCidrs,
+                        PortOpening.Nodes => NodeAddresses.Collect(spec.Nodes),
+                        PortOpening.Cluster => [.. NodeAddresses.Collect(spec.Nodes), .. PodRanges.For(spec)],
                         _ => [source],
                     }
                 )

@@ -69,7 +69,7 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         }
 
         List<YamlNode> filled = [.. roots.Select(new Substitution(used).Apply)];
-        return patch with { Text = PlacedYaml.Write(filled) };
+        return patch with { Text = PositionPreservingYamlWriter.Write(filled) };
     }
 
     /// <param name="findings">

@@ -4,7 +4,7 @@ namespace Slipway.Core.Refusals;
 internal static class KubernetesCas
 {
     public static IReadOnlyList<string> Read(DesiredState desired, NodeSpec node, Sensitive config) =>
-        RunningTrust.Read(config, desired.Spec.TalosOf(node)).KubernetesCas;
+        ConfigCredentials.Read(config, desired.Spec.TalosOf(node)).KubernetesCas;
 
     /// <summary>
     /// Lists the issuing CAs of the control planes, which differ during a rotation. If no control plane is left, reads them from the

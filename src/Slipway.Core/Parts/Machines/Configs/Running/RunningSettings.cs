@@ -35,7 +35,7 @@ internal sealed record RunningSettings
     /// <summary>Null if the config sets no cluster name.</summary>
     public string? ClusterName { get; init; }
 
-    public required RunningTrust Trust { get; init; }
+    public required ConfigCredentials Trust { get; init; }
 
     /// <summary>The encryption keys of each volume; empty for an unencrypted volume.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<string>> Volumes { get; init; }
@@ -55,7 +55,7 @@ internal sealed record RunningSettings
             DnsDomain = config.Text("KubeNetworkConfig", "dnsDomain") ?? config.Text(Old, "cluster.network.dnsDomain") ?? "cluster.local",
             Hostname = config.Text("HostnameConfig", "hostname") ?? config.Text(Old, "machine.network.hostname"),
             ClusterName = config.Text("KubeClusterConfig", "clusterName") ?? config.Text(Old, "cluster.clusterName"),
-            Trust = RunningTrust.Read(config),
+            Trust = ConfigCredentials.Read(config),
             Volumes = ReadVolumes(documents),
         };
     }

@@ -9,7 +9,7 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Installs an image on a node and reboots the node into it, following the rules of <see cref="WayBack"/>.</summary>
+/// <summary>Installs an image on a node and reboots the node into it, following the rules of <see cref="RollbackRules"/>.</summary>
 internal sealed partial class NodeUpgrader(
     UpgradeStage stage,
     ITalosFleet fleet,
@@ -45,7 +45,10 @@ internal sealed partial class NodeUpgrader(
     public bool GoesAhead(NodeSpec node, PlannedAction action) =>
         latest.Nodes.GetValueOrDefault(node.Name) is { } seen
         && latest.Local.FindUpgrade(node.Name, seen) is { WrittenIn: null } last
-        && (last.Image == UpgradeRecord.Former || last.Image == WayBack.CreateMark(stage, desired.Spec, node, seen, latest.Local).Image);
+        && (
+            last.Image == UpgradeRecord.Former
+            || last.Image == RollbackRules.CreateMark(stage, desired.Spec, node, seen, latest.Local).Image
+        );
 
     public async Task<NodeChange?> BeginAsync(
         NodeSpec node,
@@ -62,7 +65,7 @@ internal sealed partial class NodeUpgrader(
         }
 
         FormerFiles.KeepTalos(effects, before);
-        var mark = WayBack.CreateMark(stage, desired.Spec, node, before, latest.Local);
+        var mark = RollbackRules.CreateMark(stage, desired.Spec, node, before, latest.Local);
         var upgrade = new Upgrade(node, action, NodeImage.Select(desired.Spec, node), mark, before);
         return new NodeChange
         {
@@ -196,8 +199,8 @@ internal sealed partial class NodeUpgrader(
             return null;
         }
 
-        var refusal = WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local);
-        return refusal?.Message ?? (upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local));
+        var refusal = RollbackRules.FindRefusal(upgrade.Image.Name, mark, last, latest.Local);
+        return refusal?.Message ?? (upgrade.Action.LosesWayBack ? null : RollbackRules.FindLoss(mark, last, latest.Local));
     }
 
     private async Task BootAsync(Upgrade upgrade, CancellationToken cancellationToken)

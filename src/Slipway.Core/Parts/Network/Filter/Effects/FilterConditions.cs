@@ -64,7 +64,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 };
             }
 
-            var (file, now) = await TimedStatus.ReadAsync(port, detail.Clock?.Local, cancellationToken);
+            var (file, now) = await FilterStatusReading.ReadAsync(port, detail.Clock?.Local, cancellationToken);
             if (
                 desired.Spec.Xdp.Mode == FilterMode.Guard
                 && file.Text is { } text

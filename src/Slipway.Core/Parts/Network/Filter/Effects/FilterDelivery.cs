@@ -64,7 +64,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, Effect
         {
             try
             {
-                var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, cancellationToken);
+                var (file, now) = await FilterStatusReading.ReadAsync(fleet.Node(node), known: null, cancellationToken);
                 var problem = FilterJudge.DescribeProblem(file, now, out var status);
                 if (status?.Config is { HasFile: false, LoadedAt: var loadedAt })
                 {

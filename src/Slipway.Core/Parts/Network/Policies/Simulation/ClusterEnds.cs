@@ -107,7 +107,7 @@ public static class ClusterEnds
 
     /// <summary>One address for each entry of <c>policies.open</c> that names networks.</summary>
     internal static IEnumerable<NetworkEnd> OpenedTo(ClusterSpec spec) =>
-        Opening
+        PortOpening
             .All(spec.Policies)
             .SelectMany(opening => Cidrs.ParseAll(opening.Networks).Take(1).Select(range => (opening.Name, Range: range)))
             .Distinct()
@@ -138,7 +138,7 @@ public static class ClusterEnds
 
     internal static NetworkEnd Stranger(ClusterSpec spec, FirewallSimulation? firewalls)
     {
-        var opened = Opening.NamedNetworks(spec.Policies).Concat(firewalls?.NamedNetworks ?? []);
+        var opened = PortOpening.NamedNetworks(spec.Policies).Concat(firewalls?.NamedNetworks ?? []);
         var known = Cidrs
             .ParseAll([.. spec.Network.OperatorCidrs, .. spec.Policies.DenyCidrs, .. spec.Policies.JupiterClients, .. opened])
             .ToList();

@@ -27,7 +27,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
     public IEnumerable<string> NamedNetworks =>
         Cidrs
             .ParseAll(chains.Values.SelectMany(chain => chain?.Rules ?? []).SelectMany(rule => rule.Subnets.Concat(rule.Except)).Distinct())
-            .Where(network => !Opening.MeansEverybody(network))
+            .Where(network => !PortOpening.MeansEverybody(network))
             .Select(network => $"{network}");
 
     public bool MayGuard(NetworkEnd end) => end.Kind == EndKind.Node && ChainOf(end) is not { IsOn: false };

@@ -136,7 +136,7 @@ public static class TrafficTable
             new("RPC", spec.Policies.Rpc, Transport.Tcp),
         ];
         var opened =
-            from opening in Opening.All(spec.Policies)
+            from opening in PortOpening.All(spec.Policies)
             where opening.Ports is not null
             select new TrafficPort(opening.Name, opening.Ports!, opening.Protocol == "tcp" ? Transport.Tcp : Transport.Udp);
         TrafficPort[] control = [Tcp("Kubernetes API", 6443), Tcp("trustd", 50001), Tcp("etcd", 2379)];

@@ -105,7 +105,7 @@ public sealed class ProbePods : IAsyncDisposable
             command.Longest + s_margin,
             cancellationToken
         );
-        return AnswerJson.Read(result.Output, ProbeJson.Default.ProbeReport)
+        return StrictJson.Read(result.Output, ProbeJson.Default.ProbeReport)
             ?? throw new SlipwayException(
                 FailureReason.Kubernetes,
                 $"'slipway-probe {command.Arguments[0]}' in pod {_pods[pod]} ended with exit code {result.ExitCode} and without a report: "

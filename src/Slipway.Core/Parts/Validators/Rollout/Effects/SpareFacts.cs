@@ -27,7 +27,7 @@ internal static class SpareFacts
     }
 
     /// <summary>Adds a pair observation for each validator in the spec, based only on the StatefulSets.</summary>
-    public static ObservedState AddPairs(ObservedState facts, ClusterSpec spec, IReadOnlyList<SetView> sets)
+    public static ObservedState AddPairs(ObservedState facts, ClusterSpec spec, IReadOnlyList<StatefulSetView> sets)
     {
         var pairs = spec.Validators.Select(validator =>
         {

@@ -131,7 +131,7 @@ internal sealed class SuccessorCheck(
     /// <exception cref="SlipwayException">
     /// Unsafe: a node is recorded as the holder, and it is unknown whether that record was revoked.
     /// </exception>
-    public async Task PrepareStartAsync(SetView set, CancellationToken cancellationToken)
+    public async Task PrepareStartAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         if (set.Voter is not { Nodes: [var node], VoteAccount: { } account } validator)
         {
@@ -175,7 +175,7 @@ internal sealed class SuccessorCheck(
 
     /// <summary>Throws if the validator's pod cannot start, so that the run does not wait for it.</summary>
     /// <exception cref="SlipwayException">Preflight.</exception>
-    public async Task ThrowIfStuckAsync(NodeSpec node, SetView set, CancellationToken cancellationToken)
+    public async Task ThrowIfStuckAsync(NodeSpec node, StatefulSetView set, CancellationToken cancellationToken)
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
 
@@ -194,7 +194,7 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    private async Task<(SlipwayException? Refusal, SetView? Set, Successor? Successor)> JudgeAsync(
+    private async Task<(SlipwayException? Refusal, StatefulSetView? Set, Successor? Successor)> JudgeAsync(
         NodeSpec node,
         StartMoment? moment,
         CancellationToken cancellationToken
@@ -230,7 +230,7 @@ internal sealed class SuccessorCheck(
     /// True if the identity Secret was deleted and the pod has the last copy of the key. A pod keeps its mounted files even while its
     /// validator keeps crashing.
     /// </summary>
-    private async Task<bool> HasLastCopyAsync(SetView set, PodView? pod, CancellationToken cancellationToken)
+    private async Task<bool> HasLastCopyAsync(StatefulSetView set, PodView? pod, CancellationToken cancellationToken)
     {
         var key = pod?.Phase == PodPhase.Running ? PodReference.FindIdentity(pod.Spec, set.Id.Namespace) : null;
         return key is not null && !await kubernetes.ExistsAsync(key.Id, cancellationToken);

@@ -32,7 +32,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
         );
     }
 
-    public async Task<Successor> GatherAsync(NodeSpec node, SetView set, StartMoment moment, CancellationToken cancellationToken)
+    public async Task<Successor> GatherAsync(NodeSpec node, StatefulSetView set, StartMoment moment, CancellationToken cancellationToken)
     {
         var id = set.PodId;
         var seen = new ClusterObservation { Nodes = await kubernetes.NodesAsync(cancellationToken) }.NodeFor(node);
@@ -57,7 +57,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
         };
     }
 
-    private async Task<(JsonNode? Pod, string? Rejection)> TryAdmissionAsync(SetView set, CancellationToken cancellationToken)
+    private async Task<(JsonNode? Pod, string? Rejection)> TryAdmissionAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         var pod = set.Template.Json.DeepClone().AsObject();
         pod["metadata"] ??= new JsonObject();
@@ -81,7 +81,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
         }
     }
 
-    private async Task<IReadOnlyList<PodReference>> FindMissingAsync(SetView set, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PodReference>> FindMissingAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         List<PodReference> missing = [];
         foreach (var same in PodReference.List(set.Template.Spec, set.Id.Namespace).GroupBy(one => one.Id))
@@ -101,7 +101,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
     }
 
     /// <summary>Checks the identity keypair that the next pod will mount. Only the public key leaves this method.</summary>
-    private async Task<IdentityKey?> ReadKeyAsync(SetView set, PodView present, CancellationToken cancellationToken)
+    private async Task<IdentityKey?> ReadKeyAsync(StatefulSetView set, PodView present, CancellationToken cancellationToken)
     {
         if (set.Voter is not { } validator || set.KeyFile is not { } file)
         {
@@ -137,7 +137,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
     }
 
     /// <returns>Null if the image has no solana-keygen.</returns>
-    private async Task<IdentityKey?> AskKeygenAsync(SetView set, IdentityKey key, CancellationToken cancellationToken)
+    private async Task<IdentityKey?> AskKeygenAsync(StatefulSetView set, IdentityKey key, CancellationToken cancellationToken)
     {
         try
         {

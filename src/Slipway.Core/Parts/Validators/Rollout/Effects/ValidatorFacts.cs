@@ -42,7 +42,7 @@ internal sealed class ValidatorFacts(
     protected override async Task ReadAsync(CancellationToken cancellationToken)
     {
         var all = await kubernetes.StatefulSetsAsync(cancellationToken);
-        var sets = SetView.Pick(all);
+        var sets = StatefulSetView.Pick(all);
         var ports = await ReadPortsAsync(kubernetes, desired.ActiveNodes, sets, cancellationToken);
         var seen = await InParallel.SelectAsync(
             desired.Spec.Validators,
@@ -66,7 +66,7 @@ internal sealed class ValidatorFacts(
 
     private async Task<PairObservation> ObservePairAsync(
         ValidatorSpec validator,
-        IReadOnlyList<SetView> sets,
+        IReadOnlyList<StatefulSetView> sets,
         CancellationToken cancellationToken
     )
     {
@@ -109,7 +109,7 @@ internal sealed class ValidatorFacts(
     public static async Task<IReadOnlyList<ValidatorPorts>> ReadPortsAsync(
         ICluster kubernetes,
         IReadOnlyList<NodeSpec> nodes,
-        IReadOnlyList<SetView> sets,
+        IReadOnlyList<StatefulSetView> sets,
         CancellationToken cancellationToken
     )
     {

@@ -14,7 +14,7 @@ internal sealed class ValidatorGate(
     ClusterSpec spec,
     ValidatorRpcFinder clients,
     SwitchBarrier switches,
-    TroubleWatch troubles,
+    LastingFaultDetector troubles,
     ValidatorRoster roster,
     PairGate pairs,
     SuccessorCheck successors,
@@ -42,7 +42,7 @@ internal sealed class ValidatorGate(
     public static ValidatorGate For(RunContext run, bool wipes = false)
     {
         var clients = ValidatorRpcFinder.For(run);
-        var troubles = TroubleWatch.For(run);
+        var troubles = LastingFaultDetector.For(run);
         return new(
             run.Desired.Spec,
             clients,
@@ -245,7 +245,7 @@ internal sealed class ValidatorGate(
     }
 
     /// <summary>Checks whether too many other validators are down or being restarted. The caller holds the lock.</summary>
-    private Wait? CheckDownLimit(Candidate candidate, Asked asked, List<DownValidator> seenDown)
+    private Wait? CheckDownLimit(Candidate candidate, RequestTime asked, List<DownValidator> seenDown)
     {
         if (!DependsOnOthers(candidate))
         {
@@ -284,7 +284,7 @@ internal sealed class ValidatorGate(
 
     /// <param name="allowed">The number of other validators that may be down.</param>
     /// <exception cref="SlipwayException">TimedOut: too many validators are down and will not recover by themselves.</exception>
-    private Wait WaitForOthers(NodeSpec node, PairRole role, Asked asked, List<DownValidator> down, int allowed)
+    private Wait WaitForOthers(NodeSpec node, PairRole role, RequestTime asked, List<DownValidator> down, int allowed)
     {
         var lasting = down.FindAll(other => other.Trouble is { } trouble && troubles.Lasts(other.Node.Name, trouble, asked));
         var pair = down[0].Node.Name != FindPartner(node)?.Name ? null : spec.ValidatorOn(node.Name);

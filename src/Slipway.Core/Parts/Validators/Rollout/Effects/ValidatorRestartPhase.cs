@@ -43,7 +43,7 @@ internal sealed class ValidatorRestartPhase(
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        List<(NodeSpec Node, SetView Set)> validators =
+        List<(NodeSpec Node, StatefulSetView Set)> validators =
         [
             .. from action in actions
             join node in desired.ActiveNodes on action.Target equals node.Name

@@ -11,7 +11,7 @@ namespace Slipway.Core.Validators.Effects;
 internal sealed class ValidatorRoster(
     ClusterSpec spec,
     ValidatorRpcFinder clients,
-    TroubleWatch troubles,
+    LastingFaultDetector troubles,
     CiliumFacts facts,
     ICluster kubernetes,
     StateFolder folder,
@@ -33,7 +33,7 @@ internal sealed class ValidatorRoster(
 
     private readonly Lock _lock = new();
 
-    public static ValidatorRoster For(RunContext run, ValidatorRpcFinder clients, TroubleWatch troubles) =>
+    public static ValidatorRoster For(RunContext run, ValidatorRpcFinder clients, LastingFaultDetector troubles) =>
         new(run.Desired.Spec, clients, troubles, CiliumFacts.For(run), run.Kubernetes, run.Folder, run.Facts, run.Log, run.Clock);
 
     /// <summary>
@@ -231,12 +231,12 @@ internal sealed class ValidatorRoster(
             var sets = await kubernetes.ValidatorsAsync(cancellationToken);
             var other = sets.WantedOn(down).FirstOrDefault();
             var own = sets.WantedOn(node).FirstOrDefault();
-            if (other is null || own is null || ValidatorTies.MayStandIn(other, own))
+            if (other is null || own is null || RestartDependencies.MayStandIn(other, own))
             {
                 return true;
             }
 
-            if (ValidatorTies.MayShareCluster(other, own) && IsRemembered(folder.RestartRecord, down))
+            if (RestartDependencies.MayShareCluster(other, own) && IsRemembered(folder.RestartRecord, down))
             {
                 return true;
             }
@@ -248,7 +248,7 @@ internal sealed class ValidatorRoster(
 
             var otherPod = await kubernetes.FindPodAsync(other.PodId, cancellationToken);
             var ownPod = await kubernetes.FindPodAsync(own.PodId, cancellationToken);
-            return ValidatorTies.WarnsOfImage(other, otherPod, own, ownPod);
+            return RestartDependencies.WarnsOfImage(other, otherPod, own, ownPod);
         }
         catch (SlipwayException)
         {
@@ -258,7 +258,7 @@ internal sealed class ValidatorRoster(
 
     private async Task<List<NodeSpec>> FindValidatorsAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
     {
-        IReadOnlyList<SetView> sets = [];
+        IReadOnlyList<StatefulSetView> sets = [];
         try
         {
             sets = latest.Cluster.ApiReady ? await kubernetes.ValidatorsAsync(cancellationToken) : [];

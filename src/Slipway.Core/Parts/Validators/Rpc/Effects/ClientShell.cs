@@ -8,7 +8,7 @@ namespace Slipway.Core.Validators.Effects;
 /// Slipway deployed it and can exec into it. Otherwise uses the node's Cilium agent, which is also in the host network.
 /// </summary>
 /// <param name="set">Null for a validator that Slipway did not deploy.</param>
-internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<CancellationToken, Task<AgentQueries>>? findAgent)
+internal sealed class ClientShell(ICluster kubernetes, StatefulSetView? set, Func<CancellationToken, Task<AgentQueries>>? findAgent)
 {
     public const int UsualSeconds = 10;
 
@@ -25,7 +25,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
     /// Creates a shell for querying a witness. The timeout is short, because the witness may be the failed holder whose spare is being
     /// checked.
     /// </summary>
-    public static ClientShell ForWitness(ICluster kubernetes, SetView set, int seconds = 1) =>
+    public static ClientShell ForWitness(ICluster kubernetes, StatefulSetView set, int seconds = 1) =>
         new(kubernetes, set, findAgent: null) { Seconds = seconds };
 
     /// <summary>The timeout for the client's response. The whole exec request may take twice as long.</summary>
@@ -98,7 +98,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
         }
         catch (SlipwayException error)
         {
-            Kubelet = KubeletSigns.Read(error);
+            Kubelet = KubeletHealthRules.Read(error);
             return (new(line, null, error.Message), error.Reason == FailureReason.TimedOut);
         }
     }

@@ -85,9 +85,9 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     }
 
     /// <returns>The final readings; null if the client stops responding.</returns>
-    private async Task<ReplaySigns?> WatchAsync(SlotReading first, CancellationToken cancellationToken)
+    private async Task<ReplayEvidence?> WatchAsync(SlotReading first, CancellationToken cancellationToken)
     {
-        var signs = new ReplaySigns(first, first);
+        var signs = new ReplayEvidence(first, first);
         var started = new Moment(time);
         var moved = new Moment(time);
         for (var pause = s_firstPause; ; pause = s_pause)
@@ -124,7 +124,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     }
 
     /// <summary>Adds the evidence that needs extra queries, but only if the state is still undecided.</summary>
-    private async Task<ReplaySigns> ConfirmAsync(ReplaySigns signs, CancellationToken cancellationToken)
+    private async Task<ReplayEvidence> ConfirmAsync(ReplayEvidence signs, CancellationToken cancellationToken)
     {
         if (CatchUp.Judge(signs) == ReplayState.Unconfirmed && await rpc.HasSettledAsync(cancellationToken))
         {
@@ -139,7 +139,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
             : signs;
     }
 
-    private async Task<ReplaySigns?> ReadWitnessAsync(ReplaySigns? last, CancellationToken cancellationToken)
+    private async Task<ReplayEvidence?> ReadWitnessAsync(ReplayEvidence? last, CancellationToken cancellationToken)
     {
         if (_witness is null || (await _witness.ReadSlotsAsync(cancellationToken)).Value is not { } now)
         {

@@ -20,8 +20,8 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
         var stands = $"is stalled at slot {status.Slot}";
         return sign switch
         {
-            HaltSign.Gossip => halted with { Reason = $"{stands} with the Solana cluster: it hears other nodes, and gets no blocks" },
-            HaltSign.Partner => halted with
+            HaltEvidence.Gossip => halted with { Reason = $"{stands} with the Solana cluster: it hears other nodes, and gets no blocks" },
+            HaltEvidence.Partner => halted with
             {
                 Reason = $"{stands} with the other node: the Solana cluster has halted, or both are cut off",
             },
@@ -29,7 +29,7 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
         };
     }
 
-    private async Task<HaltSign?> FindSignAsync(bool waitsForSupermajority, CancellationToken cancellationToken)
+    private async Task<HaltEvidence?> FindSignAsync(bool waitsForSupermajority, CancellationToken cancellationToken)
     {
         if (waitsForSupermajority)
         {
@@ -43,7 +43,7 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
     }
 
     /// <returns>Null as soon as a slot advances or the client stops responding.</returns>
-    private async Task<ReplaySigns?> WatchAsync(TimeSpan duration, CancellationToken cancellationToken)
+    private async Task<ReplayEvidence?> WatchAsync(TimeSpan duration, CancellationToken cancellationToken)
     {
         var witness = await rpc.FindWitnessAsync(cancellationToken);
         var signs = await ReadAsync(witness, null, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
         return null;
     }
 
-    private async Task<ReplaySigns?> ReadAsync(ValidatorRpc? witness, ReplaySigns? last, CancellationToken cancellationToken)
+    private async Task<ReplayEvidence?> ReadAsync(ValidatorRpc? witness, ReplayEvidence? last, CancellationToken cancellationToken)
     {
         var other = witness is null ? null : (await witness.ReadSlotsAsync(cancellationToken)).Value;
         if ((await rpc.ReadSlotsAsync(cancellationToken)).Value is not { } now)
@@ -69,7 +69,7 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
             return null;
         }
 
-        var signs = new ReplaySigns(last?.Before ?? now, now);
+        var signs = new ReplayEvidence(last?.Before ?? now, now);
         if (other is null)
         {
             return signs;

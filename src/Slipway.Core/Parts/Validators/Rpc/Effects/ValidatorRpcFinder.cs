@@ -27,7 +27,7 @@ internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, 
 
     public async Task<ValidatorRpc> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        IReadOnlyList<SetView> sets;
+        IReadOnlyList<StatefulSetView> sets;
         try
         {
             sets = await kubernetes.ValidatorsAsync(cancellationToken);
@@ -41,7 +41,7 @@ internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, 
     }
 
     /// <param name="sets">All validators of the cluster.</param>
-    public async Task<ValidatorRpc> FindAsync(NodeSpec node, IReadOnlyList<SetView> sets, CancellationToken cancellationToken)
+    public async Task<ValidatorRpc> FindAsync(NodeSpec node, IReadOnlyList<StatefulSetView> sets, CancellationToken cancellationToken)
     {
         var set = sets.WantedOn(node).FirstOrDefault();
         var shell = new ClientShell(kubernetes, set, async token => (await agents.FindAsync([node], token))[0].Agent);

@@ -40,7 +40,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public bool WaitsForCluster { get; init; }
 
     /// <summary>Evidence that the whole Solana cluster has halted; null if there is none.</summary>
-    public HaltSign? Halt { get; init; }
+    public HaltEvidence? Halt { get; init; }
 
     public bool HasStoppedVoting { get; private init; }
 

@@ -4,7 +4,12 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Builds the report of one validator from its pod, its RPC and its node's disks.</summary>
 /// <param name="sets">All validators of the cluster.</param>
-internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, ClusterObservation cluster, IReadOnlyList<SetView> sets)
+internal sealed class ValidatorExaminer(
+    ICluster kubernetes,
+    ITalosFleet fleet,
+    ClusterObservation cluster,
+    IReadOnlyList<StatefulSetView> sets
+)
 {
     /// <summary>Caches the pods of each namespace, because most validators share a namespace.</summary>
     private readonly ConcurrentDictionary<string, Lazy<Task<IReadOnlyList<ClusterPod>>>> _pods = [];
@@ -113,7 +118,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         var report = ValidatorSurvey.Report(node.Name, status, outlook) with
         {
             Pod = pod,
-            Loss = status.Identity is null ? KubeletSigns.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null,
+            Loss = status.Identity is null ? KubeletHealthRules.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null,
             IsEnding = status.Identity is not null && rpc.IsEnding,
         };
         if (set is null)
@@ -210,7 +215,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         }
     }
 
-    private async Task<ValidatorPodStatus> FindPodAsync(SetView set, CancellationToken cancellationToken)
+    private async Task<ValidatorPodStatus> FindPodAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         var id = set.PodId;
         var name = $"{id.Namespace}/{id.Name}";
@@ -236,7 +241,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
     }
 
     /// <summary>True if the pod needs a restart to match its StatefulSet. A difference only in the scripts does not count.</summary>
-    private async Task<bool> IsOutdatedAsync(SetView set, CancellationToken cancellationToken)
+    private async Task<bool> IsOutdatedAsync(StatefulSetView set, CancellationToken cancellationToken)
     {
         if (!set.HasOnlyOlderPod)
         {
@@ -247,5 +252,5 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         return pod is not { IsFromManifest: false } || pod.Checksum != set.Template.Checksum;
     }
 
-    private sealed record Observation(NodeSpec Node, SetView? Set, ValidatorPodStatus? Pod, ValidatorStatus Status);
+    private sealed record Observation(NodeSpec Node, StatefulSetView? Set, ValidatorPodStatus? Pod, ValidatorStatus Status);
 }

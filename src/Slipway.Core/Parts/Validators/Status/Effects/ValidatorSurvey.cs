@@ -92,7 +92,10 @@ public static class ValidatorSurvey
     }
 
     /// <returns>The StatefulSets of all validators, or why they could not be read.</returns>
-    private static async Task<(IReadOnlyList<SetView> Sets, string? Gap)> ReadSetsAsync(RunContext run, CancellationToken cancellationToken)
+    private static async Task<(IReadOnlyList<StatefulSetView> Sets, string? Gap)> ReadSetsAsync(
+        RunContext run,
+        CancellationToken cancellationToken
+    )
     {
         var cluster = run.Facts.Cluster;
         if (cluster.Gaps.Kubernetes is { } gap)
@@ -137,7 +140,7 @@ public static class ValidatorSurvey
                 { Problem: null } => await ClassifyUnresponsiveClientAsync(run, member, cancellationToken),
                 { Pod: null or { IsUp: false }, IsOutOfReach: false } => new(
                     ValidatorState.Stopped,
-                    $"does not run: {PodTrouble.Find(member.Pod)?.Cause ?? member.Problem}"
+                    $"does not run: {PodProblemFinder.Find(member.Pod)?.Cause ?? member.Problem}"
                 ),
                 _ => ValidatorStatus.NoAnswer(member.Problem),
             };
@@ -239,7 +242,7 @@ public static class ValidatorSurvey
         RunContext run,
         ValidatorSpec validator,
         List<ValidatorReport> reports,
-        IReadOnlyList<SetView> sets,
+        IReadOnlyList<StatefulSetView> sets,
         CancellationToken cancellationToken
     )
     {

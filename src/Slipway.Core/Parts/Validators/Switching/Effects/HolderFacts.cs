@@ -10,7 +10,7 @@ internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
     /// <summary>Refuses to stop a holder that the spec does not know, because nothing would move its identity first.</summary>
     /// <param name="isWiped">True if the node will be wiped.</param>
     /// <returns>Null when the node may go down.</returns>
-    public async Task<ChangeRefusal?> FindUnnamedHolderAsync(SetView set, bool isWiped, CancellationToken cancellationToken)
+    public async Task<ChangeRefusal?> FindUnnamedHolderAsync(StatefulSetView set, bool isWiped, CancellationToken cancellationToken)
     {
         if (set.Voter is not { Nodes: [var node] } deployed)
         {

@@ -8,7 +8,7 @@ internal sealed class IdentitySwitch(
     SwitchSteps steps,
     SwitchWaits waits,
     TargetObstacles obstacles,
-    HolderLadder ladder,
+    HolderTerminator ladder,
     IdentityLock locks,
     SwitchHistory history,
     RunLog log,
@@ -35,8 +35,8 @@ internal sealed class IdentitySwitch(
     /// <returns>False if no node had to take the identity.</returns>
     public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
-        var notes = new SwitchNotes(request, history, log, clock.Time);
-        var course = new SwitchCourse(request, clock);
+        var notes = new SwitchHistoryWriter(request, history, log, clock.Time);
+        var course = new SwitchProgress(request, clock);
         var moves = new SwitchMoves(request, course, pairs, steps, waits, ladder, log, clock);
         await using var loop = new SwitchLoop(request, course, moves, pairs, waits, obstacles, locks, notes, log, clock);
         try
@@ -115,7 +115,7 @@ internal sealed class IdentitySwitch(
 
         if (pair.Rival is { } rival)
         {
-            await ladder.EndAsync(pair, rival, pair.NewestTerm, new LadderRights(), cancellationToken);
+            await ladder.EndAsync(pair, rival, pair.NewestTerm, new TerminationOptions(), cancellationToken);
         }
         else
         {
@@ -194,7 +194,7 @@ internal sealed class IdentitySwitch(
             }
             catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
             {
-                await ladder.EndAsync(pair with { Term = term }, member, term, new LadderRights(), cancellationToken);
+                await ladder.EndAsync(pair with { Term = term }, member, term, new TerminationOptions(), cancellationToken);
             }
         }
     }

@@ -117,7 +117,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     }
 
     private async Task<PairMember> ObserveMemberAsync(
-        SetView set,
+        StatefulSetView set,
         string? voteAccount,
         ObservationOptions options,
         CancellationToken cancellationToken
@@ -203,7 +203,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             {
                 Problem = hasTimedOut ? "a command in its pod has timed out" : detail,
                 HasTimedOut = hasTimedOut,
-                Kubelet = member.Kubelet == KubeletSign.None ? KubeletSigns.Read(error) : member.Kubelet,
+                Kubelet = member.Kubelet == KubeletSign.None ? KubeletHealthRules.Read(error) : member.Kubelet,
             };
         }
     }
@@ -242,7 +242,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             return member;
         }
 
-        var loss = KubeletSigns.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
+        var loss = KubeletHealthRules.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
         member = member with { Loss = loss, Problem = member.Kubelet == KubeletSign.Missed ? loss : member.Problem };
 
         // Reading the disk of a dead machine would run into a timeout. A terminating pod may belong to a fenced machine.
@@ -279,7 +279,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         return null;
     }
 
-    private async Task<string> ExplainPendingAsync(SetView set, CancellationToken cancellationToken) =>
+    private async Task<string> ExplainPendingAsync(StatefulSetView set, CancellationToken cancellationToken) =>
         (await kubernetes.FindPodsAsync(set.Id.Namespace, "", cancellationToken)).FirstOrDefault(pod => pod.Name == set.PodId.Name)?.Problem
         ?? "its pod has not started";
 
@@ -290,7 +290,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
 internal sealed record ObservationOptions
 {
     /// <summary>All validators of the cluster; null to read them from Kubernetes.</summary>
-    public IReadOnlyList<SetView>? Sets { get; init; }
+    public IReadOnlyList<StatefulSetView>? Sets { get; init; }
 
     /// <summary>The nodes that may be dead. They get only <see cref="PairAccess.ShortTimeout"/> to respond.</summary>
     public IReadOnlyList<string> Suspects { get; init; } = [];

@@ -68,7 +68,7 @@ internal sealed class SwitchHistory(ICluster kubernetes)
 }
 
 /// <summary>Writes the history entry of one switch.</summary>
-internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, RunLog log, TimeProvider time)
+internal sealed class SwitchHistoryWriter(SwitchRequest request, SwitchHistory history, RunLog log, TimeProvider time)
 {
     private SwitchEntry? _entry;
 

@@ -9,13 +9,13 @@ namespace Slipway.Core.Validators.Effects;
 /// </summary>
 internal sealed class SwitchLoop(
     SwitchRequest request,
-    SwitchCourse course,
+    SwitchProgress course,
     SwitchMoves moves,
     PairAccess pairs,
     SwitchWaits waits,
     TargetObstacles obstacles,
     IdentityLock locks,
-    SwitchNotes notes,
+    SwitchHistoryWriter notes,
     RunLog log,
     RunClock clock
 ) : IAsyncDisposable
@@ -72,7 +72,7 @@ internal sealed class SwitchLoop(
         }
     }
 
-    private void ThrowIfTimedOut(Moment started, Asked asked, string reason)
+    private void ThrowIfTimedOut(Moment started, RequestTime asked, string reason)
     {
         var isHandingBack = course.FirstFailure is not null && course.Holder is not null;
         var hasHandBackTimedOut = isHandingBack && asked.IsAfter(course.MovedAt, s_handBackTimeout);
@@ -166,7 +166,7 @@ internal sealed class SwitchLoop(
         return pair;
     }
 
-    private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
+    private async Task<MoveResult> MoveAsync(PairObservation pair, RequestTime asked, CancellationToken cancellationToken)
     {
         await request.Guard.ThrowIfOverAsync(pair, cancellationToken);
         var (target, other) = await ChooseTargetAsync(pair, cancellationToken);
@@ -194,7 +194,7 @@ internal sealed class SwitchLoop(
     private async Task<MoveResult?> DelayIfNeededAsync(
         SwitchMove move,
         PairObservation pair,
-        Asked asked,
+        RequestTime asked,
         PairMember target,
         PairMember? other,
         CancellationToken cancellationToken
@@ -245,7 +245,7 @@ internal sealed class SwitchLoop(
     private async Task<string?> FindObstacleAsync(
         SwitchMove move,
         PairObservation pair,
-        Asked asked,
+        RequestTime asked,
         PairMember target,
         PairMember? other,
         CancellationToken cancellationToken
@@ -323,7 +323,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <returns>Why the member is not terminated yet, or null. A single lost response is no reason to terminate it.</returns>
-    private string? FindReasonToDelayEnd(PairObservation pair, Asked asked, PairMember member)
+    private string? FindReasonToDelayEnd(PairObservation pair, RequestTime asked, PairMember member)
     {
         if (course.StateOf(pair, member) != MemberState.Silent)
         {

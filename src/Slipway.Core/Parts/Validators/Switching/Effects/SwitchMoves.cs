@@ -7,11 +7,11 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Executes the moves of one switch, each as a sequence of steps and waits. The caller holds the validator's lock.</summary>
 internal sealed class SwitchMoves(
     SwitchRequest request,
-    SwitchCourse course,
+    SwitchProgress course,
     PairAccess pairs,
     SwitchSteps steps,
     SwitchWaits waits,
-    HolderLadder ladder,
+    HolderTerminator ladder,
     RunLog log,
     RunClock clock
 )
@@ -227,7 +227,7 @@ internal sealed class SwitchMoves(
         CancellationToken cancellationToken
     )
     {
-        // A failover's guard always throws if this is the node that the failover chose. LadderRights has no such check for that node.
+        // A failover's guard always throws if this is the node that the failover chose. TerminationOptions has no such check for that node.
         await request.Guard.ConfirmAsync(pair, target, cancellationToken);
         if (!course.HasBegun)
         {

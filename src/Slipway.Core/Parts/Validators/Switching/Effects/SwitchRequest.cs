@@ -76,8 +76,8 @@ internal interface ISwitchGuard
     /// <exception cref="SlipwayException">The outage cannot be confirmed now.</exception>
     Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
 
-    /// <summary>Returns the actions that <see cref="HolderLadder"/> is allowed to take against a member.</summary>
-    LadderRights FindRights(PairObservation pair, PairMember member);
+    /// <summary>Returns the actions that <see cref="HolderTerminator"/> is allowed to take against a member.</summary>
+    TerminationOptions FindRights(PairObservation pair, PairMember member);
 }
 
 /// <summary>
@@ -99,7 +99,7 @@ internal sealed class AttendedGuard(IReadOnlyList<string> switchedOff) : ISwitch
 
     public Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public LadderRights FindRights(PairObservation pair, PairMember member)
+    public TerminationOptions FindRights(PairObservation pair, PairMember member)
     {
         // The operator has already powered the machine off, so the fencing step has nothing left to do.
         if (switchedOff.Contains(member.Node))

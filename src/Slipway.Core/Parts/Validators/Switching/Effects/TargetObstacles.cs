@@ -3,7 +3,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Finds why the target of a switch cannot take the identity yet, and whether waiting would help. It changes nothing.</summary>
 internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, RunClock clock)
 {
-    private readonly TroubleWatch _troubles = new(kubernetes);
+    private readonly LastingFaultDetector _troubles = new(kubernetes);
 
     /// <exception cref="SlipwayException">The member's pod will not start by itself.</exception>
     public static string DescribeSilence(PairObservation pair, PairMember member)
@@ -19,7 +19,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             throw SwitchFailures.DoesNotStart(pair.Name, member.Node, "its StatefulSet is scaled to 0", step);
         }
 
-        if (PodTrouble.Find(member.Pod) is { } trouble)
+        if (PodProblemFinder.Find(member.Pod) is { } trouble)
         {
             throw SwitchFailures.DoesNotStart(pair.Name, member.Node, trouble.Cause, trouble.Step);
         }
@@ -71,7 +71,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
     {
         if (holder.Problem is not null)
         {
-            return !holder.IsOutOfReach && !holder.HasTimedOut && PodTrouble.Find(holder.Pod) is null;
+            return !holder.IsOutOfReach && !holder.HasTimedOut && PodProblemFinder.Find(holder.Pod) is null;
         }
 
         return await pairs.FindRpc(pair, holder.Node).IdentifyAsync(cancellationToken) is { Hangs: false };
@@ -160,7 +160,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         var (status, asked) = await clock.AskAsync(() => rpc.AskStatusAsync(cancellationToken));
 
         // Without a holder, the switch waits for a halt to end, unless it is a cluster restart, which takes hours.
-        var waitsOutHalt = pair.Voter is null && status.Halt != HaltSign.Supermajority;
+        var waitsOutHalt = pair.Voter is null && status.Halt != HaltEvidence.Supermajority;
         if (_troubles.HaltLasts(node, status, asked) && !waitsOutHalt)
         {
             throw SwitchFailures.ClusterHalted(pair.Name, node, status.Reason);

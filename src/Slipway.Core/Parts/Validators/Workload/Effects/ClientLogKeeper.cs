@@ -31,7 +31,7 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
             async token =>
                 (await kubernetes.ValidatorsAsync(token)).FirstOrDefault(one => one.Node == node) is { } set
                 && await kubernetes.FindPodAsync(set.PodId, token) is { Client: { Restarts: > 0 } or { ExitCode: not null } } pod
-                && !KubeletSigns.IsUnheard(await kubernetes.FindNodeAsync(node, token))
+                && !KubeletHealthRules.IsUnheard(await kubernetes.FindNodeAsync(node, token))
                     ? await CopyAsync(set, pod, token)
                     : null,
             cancellationToken
@@ -52,7 +52,7 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
         }
     }
 
-    private async Task<string?> CopyAsync(SetView set, PodView pod, CancellationToken cancellationToken)
+    private async Task<string?> CopyAsync(StatefulSetView set, PodView pod, CancellationToken cancellationToken)
     {
         var both = await Task.WhenAll(
             ReadAsync(set, isPrevious: true, cancellationToken),
@@ -66,7 +66,7 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
             return null;
         }
 
-        var found = logs.Select(LastWords.FindNamedCause).LastOrDefault(named => named is not null);
+        var found = logs.Select(ExitCauseParser.FindNamedCause).LastOrDefault(named => named is not null);
         var cause = found is null ? null : Excerpt.Clean(found, LongestCause);
         var name = string.Create(CultureInfo.InvariantCulture, $"{set.PodId.Name}-{time.GetUtcNow():HHmmss}.log");
         effects.Keep(name, string.Join("--- the container was restarted ---\n", logs));
@@ -75,7 +75,7 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
         return cause;
     }
 
-    private async Task<string> ReadAsync(SetView set, bool isPrevious, CancellationToken cancellationToken)
+    private async Task<string> ReadAsync(StatefulSetView set, bool isPrevious, CancellationToken cancellationToken)
     {
         var reader = new PodLog(kubernetes, new(MaxLines, Follows: false, isPrevious));
         List<string> lines = [];

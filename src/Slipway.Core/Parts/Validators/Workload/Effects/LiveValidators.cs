@@ -8,8 +8,8 @@ internal static class LiveValidators
         public Task<IReadOnlyList<Manifest>> StatefulSetsAsync(CancellationToken cancellationToken) =>
             kubernetes.ObjectsAsync("apps/v1", "StatefulSet", cancellationToken);
 
-        public async Task<IReadOnlyList<SetView>> ValidatorsAsync(CancellationToken cancellationToken) =>
-            SetView.Pick(await kubernetes.StatefulSetsAsync(cancellationToken));
+        public async Task<IReadOnlyList<StatefulSetView>> ValidatorsAsync(CancellationToken cancellationToken) =>
+            StatefulSetView.Pick(await kubernetes.StatefulSetsAsync(cancellationToken));
 
         public async Task<PodView?> FindPodAsync(ManifestId pod, CancellationToken cancellationToken) =>
             PodView.From(await kubernetes.GetAsync(pod, cancellationToken));
@@ -31,7 +31,7 @@ internal static class LiveValidators
         /// Finds a Secret that the pod needs but that does not exist. The kubelet reports this only in an event, while the pod's status
         /// just says that its containers are being created.
         /// </summary>
-        public async Task<ManifestId?> FindMissingSecretAsync(SetView set, CancellationToken cancellationToken)
+        public async Task<ManifestId?> FindMissingSecretAsync(StatefulSetView set, CancellationToken cancellationToken)
         {
             foreach (var secret in set.Secrets)
             {
@@ -44,25 +44,25 @@ internal static class LiveValidators
             return null;
         }
 
-        public async Task<Advice?> FindMissingIdentityAsync(SetView set, CancellationToken cancellationToken) =>
+        public async Task<Advice?> FindMissingIdentityAsync(StatefulSetView set, CancellationToken cancellationToken) =>
             set.KeyFile is { Id.Kind: "Secret" } file
                 ? MissingIdentity.Find(file, await kubernetes.GetAsync(file.Id, cancellationToken))
                 : null;
 
         public Task<CommandResult> ExecInClientAsync(
-            SetView set,
+            StatefulSetView set,
             IReadOnlyList<string> command,
             TimeSpan deadline,
             CancellationToken cancellationToken
         ) => kubernetes.ExecAsync(ToClusterPod(set), ValidatorObjects.Container, command, default, deadline, cancellationToken);
 
         public Task<IStartedCommand> StartInClientAsync(
-            SetView set,
+            StatefulSetView set,
             IReadOnlyList<string> command,
             TimeSpan deadline,
             CancellationToken cancellationToken
         ) => IUrgentPods.For(kubernetes).StartAsync(ToClusterPod(set), ValidatorObjects.Container, command, deadline, cancellationToken);
     }
 
-    private static ClusterPod ToClusterPod(SetView set) => new(set.Id.Namespace, set.PodId.Name, set.Node, "", Ready: false);
+    private static ClusterPod ToClusterPod(StatefulSetView set) => new(set.Id.Namespace, set.PodId.Name, set.Node, "", Ready: false);
 }

@@ -10,7 +10,10 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
     /// <summary>
     /// Reads the validator's log. Falls back to the init container that blocks its start, or to the work pod that uses its disks.
     /// </summary>
-    public async IAsyncEnumerable<string> ReadValidatorAsync(SetView set, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<string> ReadValidatorAsync(
+        StatefulSetView set,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
         if (pod is null && !await kubernetes.ExistsAsync(WorkPod.IdOf(set), cancellationToken))

@@ -115,10 +115,10 @@ public sealed class DiskWorkTests : IDisposable
             new(node, PairBench.Sets[0], null) { Identity = node, Record = HolderRecord.Parse(line) };
     }
 
-    private static SetView With(string field, JsonNode value)
+    private static StatefulSetView With(string field, JsonNode value)
     {
         var set = Manifest.Read(PairBench.Sets[0].Content.DeepClone().AsObject());
-        PodJson.FindContainer(new SetView(set).Template.Spec)![field] = value;
+        PodJson.FindContainer(new StatefulSetView(set).Template.Spec)![field] = value;
         return new(set);
     }
 

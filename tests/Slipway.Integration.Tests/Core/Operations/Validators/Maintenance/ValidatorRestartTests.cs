@@ -78,7 +78,7 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
     public async Task The_daemon_leaves_what_starts_a_validator_to_an_operator(string phase, string node, bool isHeld)
     {
         var run = ReadOnly;
-        await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
+        await UpPhases.Gatherer(run).ObserveAllAsync(Cancel);
         var rules = new RepairRules(run.Wanted, run.Facts.Snapshot(), new DaemonRecord());
 
         var obstacle = rules.FindObstacle(PlannedAction.Execute(node, "start") with { Phase = phase });
@@ -233,7 +233,7 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
                 "delinquent{node=\"w1\"} 0",
                 "healthy{node=\"w1\"} 1",
                 "identity_balance_sol{node=\"w1\"} 5",
-                $"info{{node=\"w1\",identity=\"{SimulatedKeys.Key("w1")}\",pair=\"\",role=\"holder\"}} 1",
+                $"info{{node=\"w1\",identity=\"{SimulatedValidatorState.Key("w1")}\",pair=\"\",role=\"holder\"}} 1",
                 "leader_slots{node=\"w1\"} 1",
                 $"next_leader_timestamp_seconds{{node=\"w1\"}} {1000 + reports[0].SecondsToLeaderSlot}",
                 "pod_ready{node=\"w1\"} 0",

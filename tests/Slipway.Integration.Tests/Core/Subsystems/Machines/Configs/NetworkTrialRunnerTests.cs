@@ -46,7 +46,7 @@ public sealed class NetworkTrialRunnerTests
         Assert.Contains("60 s", error.Expected, StringComparison.Ordinal);
         Assert.DoesNotContain("MTU", error.Found, StringComparison.Ordinal);
         Assert.False(string.IsNullOrWhiteSpace(error.Found) || string.IsNullOrWhiteSpace(error.Hint));
-        Assert.Equal((1, ApiPresence.Cluster), (bench.Reverted("w1"), bench.Bench.Node("w1").Api));
+        Assert.Equal((1, NodeApiMode.Cluster), (bench.Reverted("w1"), bench.Bench.Node("w1").Api));
         Assert.Equal((1500, 1500), bench.Mtu("w1"));
         Assert.Equal(["Try"], bench.Applied("w1"));
         Assert.Empty(bench.Applied("w2").Concat(bench.Applied("w3")));
@@ -63,7 +63,7 @@ public sealed class NetworkTrialRunnerTests
         var error = await Assert.ThrowsAsync<SlipwayException>(() => bench.RunAsync());
 
         Assert.Equal((FailureReason.Unsafe, 1), (error.Reason, bench.Reverted("w1")));
-        Assert.Equal((1500, ApiPresence.Cluster), (bench.Mtu("w1").Active, bench.Bench.Node("w1").Api));
+        Assert.Equal((1500, NodeApiMode.Cluster), (bench.Mtu("w1").Active, bench.Bench.Node("w1").Api));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class NetworkTrialRunnerTests
 
         Assert.Equal(cutsOff, error is SlipwayException { Reason: FailureReason.Unsafe });
         Assert.Equal(cutsOff ? ["Try"] : ["Try", "NoReboot"], bench.Applied("w1"));
-        Assert.Equal(ApiPresence.Cluster, bench.Bench.Node("w1").Api);
+        Assert.Equal(NodeApiMode.Cluster, bench.Bench.Node("w1").Api);
     }
 
     [Theory]

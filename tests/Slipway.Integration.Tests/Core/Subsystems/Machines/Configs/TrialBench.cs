@@ -85,7 +85,7 @@ internal sealed class TrialBench : IAsyncDisposable
             Desired = _desired,
             Ports = new RunPorts
             {
-                Fleet = BusyPort.Create<ITalosFleet>(_fleet, Bench.Clock),
+                Fleet = ClockPausingProxy.Create<ITalosFleet>(_fleet, Bench.Clock),
                 Clusters = _others,
                 Helm = _others,
                 Reporter = Reporter,

@@ -14,7 +14,7 @@ namespace Slipway.Integration.Tests.Core.Subsystems.Network.Cilium;
 
 /// <summary>Real helm asks the chart before a run changes anything.</summary>
 [Trait("Needs", "helm")]
-public sealed class ChartTrialTests : RunTests
+public sealed class ChartTrialTests : RunTestBase
 {
     private const string Refusal = """{{ fail "this chart refuses its values" }}""";
 
@@ -116,7 +116,7 @@ public sealed class ChartTrialTests : RunTests
         }
 
         var helm = new HelmCli(StandIn.Program(), Path.Combine(Fake.Folder.Path, "helm"), TimeProvider.System);
-        Fake.Helm = BusyPort.Create<IHelm>(helm, Fake.Time);
+        Fake.Helm = ClockPausingProxy.Create<IHelm>(helm, Fake.Time);
     }
 
     private void Write(string path, string text)

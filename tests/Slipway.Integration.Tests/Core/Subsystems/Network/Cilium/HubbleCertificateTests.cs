@@ -9,7 +9,7 @@ using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Integration.Tests.Core.Subsystems.Network.Cilium;
 
-public sealed class HubbleCertificateTests : RunTests
+public sealed class HubbleCertificateTests : RunTestBase
 {
     private const string Server = "hubble-server-certs";
 

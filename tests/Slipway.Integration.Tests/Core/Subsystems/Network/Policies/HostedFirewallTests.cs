@@ -85,8 +85,8 @@ public sealed class HostedFirewallTests
     [Fact]
     public void A_comment_does_not_raise_the_endpoint()
     {
-        Assert.False(FreeEndpoint.RunsOwnFailover("machine: {} # we removed kube-vip"));
-        Assert.True(FreeEndpoint.RunsOwnFailover("machine: {pods: [{metadata: {name: kube-vip}}]}"));
+        Assert.False(UnassignedEndpoint.RunsOwnFailover("machine: {} # we removed kube-vip"));
+        Assert.True(UnassignedEndpoint.RunsOwnFailover("machine: {pods: [{metadata: {name: kube-vip}}]}"));
     }
 
     [Fact]

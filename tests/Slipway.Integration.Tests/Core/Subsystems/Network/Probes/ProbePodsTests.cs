@@ -23,7 +23,7 @@ public sealed class ProbePodsTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _rehearsed = await RehearsedCluster.StartAsync(_time, containers: new PatientContainers());
-        _cluster = BusyPort.Create(PatientConnector.Create().Connect(_rehearsed.Access), _time);
+        _cluster = ClockPausingProxy.Create(PatientConnector.Create().Connect(_rehearsed.Access), _time);
         await _rehearsed.RunAgentAsync("worker-1");
         await _rehearsed.RunAgentAsync("worker-2");
     }

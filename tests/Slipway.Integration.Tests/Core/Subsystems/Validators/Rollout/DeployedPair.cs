@@ -115,7 +115,7 @@ internal sealed class DeployedPair : IDisposable
 
     public static NodeSpec FindNode(string name) => Spec.Nodes.First(node => node.Name == name);
 
-    public static SetView CreateSet(string node, PairNode state = PairNode.Healthy)
+    public static StatefulSetView CreateSet(string node, PairNode state = PairNode.Healthy)
     {
         var json = PairSets[node].Content.ToJsonString();
         if (state.HasFlag(PairNode.IgnoresRecord))
@@ -185,7 +185,7 @@ internal sealed class DeployedPair : IDisposable
     public void ChangeSpec(params ValidatorSpec[] validators) =>
         World.Desired = World.Desired with { Spec = Spec with { Validators = validators } };
 
-    public async Task<SetView> ReadSetAsync(string node) => new(Manifest.Read((await World.GetAsync(PairSets[node].Id, Cancel))!));
+    public async Task<StatefulSetView> ReadSetAsync(string node) => new(Manifest.Read((await World.GetAsync(PairSets[node].Id, Cancel))!));
 
     /// <summary>Creates the context of a run that has observed Kubernetes.</summary>
     public async Task<RunContext> ObserveAsync()
@@ -228,7 +228,7 @@ internal sealed class DeployedPair : IDisposable
     /// <summary>The fake API completes synchronously, and returns the object that it stores.</summary>
     private JsonObject Apply(Manifest manifest) => World.ApplyAsync(manifest, Cancel).Result;
 
-    private void StartPod(SetView set, PairNode state)
+    private void StartPod(StatefulSetView set, PairNode state)
     {
         const string Ready = """{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}""";
         const string Crashing = """
@@ -286,7 +286,7 @@ internal sealed class DeployedPair : IDisposable
         var step = words[6];
         if (step == "show")
         {
-            return $"{_records[node]}\n{StakedKey.PublicKey}\n{SimulatedKeys.Key(node)}\n";
+            return $"{_records[node]}\n{StakedKey.PublicKey}\n{SimulatedValidatorState.Key(node)}\n";
         }
 
         WriteRecord(node, record: words[12]);
@@ -309,7 +309,7 @@ internal sealed class DeployedPair : IDisposable
         var slot = _states[node].HasFlag(PairNode.Behind) ? Slot - 100 : Slot;
         return method switch
         {
-            "getIdentity" => $$"""{"identity": "{{(node == Holder ? StakedKey.PublicKey : SimulatedKeys.Key(node))}}"}""",
+            "getIdentity" => $$"""{"identity": "{{(node == Holder ? StakedKey.PublicKey : SimulatedValidatorState.Key(node))}}"}""",
             "getHealth" => "\"ok\"",
             "getSlot" => $"{slot}",
             "getMaxShredInsertSlot" => $"{Slot}",

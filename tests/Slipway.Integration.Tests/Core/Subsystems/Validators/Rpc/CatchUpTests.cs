@@ -44,7 +44,7 @@ public sealed class CatchUpTests : IDisposable
         string words
     )
     {
-        var signs = new ReplaySigns(new(slotBefore, receivedBefore), new(slot, received))
+        var signs = new ReplayEvidence(new(slotBefore, receivedBefore), new(slot, received))
         {
             BlockAge = blockAge * TimeSpan.FromSeconds(1),
             KeptUpFor = TimeSpan.FromSeconds(keptUp),
@@ -73,7 +73,7 @@ public sealed class CatchUpTests : IDisposable
     [InlineData(60, 500, 500, 60, nameof(ReplayState.CaughtUp))]
     public void A_witness_confirms_only_when_it_has_caught_up_itself(int keptUp, long before, long now, int witnessKeptUp, string state)
     {
-        var signs = new ReplaySigns(new(1000, 1002), new(1008, 1010))
+        var signs = new ReplayEvidence(new(1000, 1002), new(1008, 1010))
         {
             KeptUpFor = TimeSpan.FromSeconds(keptUp),
             Witness = new(new(before, before), new(now, now)) { KeptUpFor = TimeSpan.FromSeconds(witnessKeptUp) },
@@ -91,7 +91,7 @@ public sealed class CatchUpTests : IDisposable
     public void A_client_lacks_its_own_block_when_that_is_next_and_later_ones_arrive(long slot, long received, long? block) =>
         Assert.Equal(block, CatchUp.FindMissingOwnBlock(new(slot, received), new([3264, 3265, 3266, 3267], 8192)));
 
-    private async Task<(bool IsReady, string Output)> ProbeAsync(ReplaySigns signs, long now, string health = """{"result":"ok"}""")
+    private async Task<(bool IsReady, string Output)> ProbeAsync(ReplayEvidence signs, long now, string health = """{"result":"ok"}""")
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

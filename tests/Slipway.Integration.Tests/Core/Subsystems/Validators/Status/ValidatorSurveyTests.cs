@@ -17,11 +17,11 @@ namespace Slipway.Integration.Tests.Core.Subsystems.Validators.Status;
 /// <summary>What status and doctor say about a holder on w1 and its spare on w2.</summary>
 public sealed class ValidatorSurveyTests : IAsyncLifetime
 {
-    private static readonly SimulatedKeys s_staked = SimulatedKeys.From("staked");
+    private static readonly SimulatedValidatorState s_staked = SimulatedValidatorState.From("staked");
 
     private readonly FakeCluster _world = new(controlPlanes: 1, workers: 2);
 
-    private readonly Dictionary<string, SimulatedKeys> _keys = new() { ["w1"] = s_staked, ["w2"] = Unstaked("w2") };
+    private readonly Dictionary<string, SimulatedValidatorState> _keys = new() { ["w1"] = s_staked, ["w2"] = Unstaked("w2") };
 
     private readonly Dictionary<string, Misconfiguration?> _faults = [];
 
@@ -221,7 +221,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
     [InlineData(500, 700, true)]
     public void A_wait_for_a_supermajority_is_no_halt_when_the_other_node_has_gone_on(long before, long now, bool isHalted)
     {
-        var signs = new ReplaySigns(new(1000, 0), new(1000, 0)) { Witness = new(new(before, before), new(now, now)) };
+        var signs = new ReplayEvidence(new(1000, 0), new(1000, 0)) { Witness = new(new(before, before), new(now, now)) };
 
         Assert.Equal(isHalted, ChainHalt.Judge(signs, waitsForSupermajority: true, unstakedPeers: null) is not null);
     }
@@ -343,7 +343,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
     public async Task Doctor_judges_whether_the_vote_account_can_pay_its_ticket(long? lamports, CheckOutcome outcome) =>
         Assert.Equal(outcome, Check((await AskAsync("w1"))[0] with { VoteAccountLamports = lamports }, "validator.balance").Outcome);
 
-    private static SimulatedKeys Unstaked(string node) => s_staked with { Identity = SimulatedKeys.Key(node) };
+    private static SimulatedValidatorState Unstaked(string node) => s_staked with { Identity = SimulatedValidatorState.Key(node) };
 
     private static CheckLine Check(ValidatorReport report, string id) => ValidatorChecks.Evaluate(report).Single(line => line.Check == id);
 

@@ -125,7 +125,7 @@ public sealed class ClientBuildTests
         );
         Assert.Equal(running.Pod!.Checksum, after.Template.Checksum);
 
-        static SetView CreateSet(ClusterSpec spec, PairMember? live) =>
+        static StatefulSetView CreateSet(ClusterSpec spec, PairMember? live) =>
             new(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "400Gi", live));
     }
 

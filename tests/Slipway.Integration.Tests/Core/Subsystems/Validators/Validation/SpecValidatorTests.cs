@@ -230,6 +230,6 @@ public sealed class SpecValidatorTests
     private static JsonNode Template(string text)
     {
         var spec = SpecReader.Read("cluster.yaml", text).Spec!;
-        return new SetView(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi")).Template.Json;
+        return new StatefulSetView(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi")).Template.Json;
     }
 }

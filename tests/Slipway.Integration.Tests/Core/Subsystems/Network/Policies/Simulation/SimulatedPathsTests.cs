@@ -35,7 +35,7 @@ public sealed class SimulatedPathsTests
         var live = JsonNode.Parse(Live)!.AsArray().Select(one => Manifest.Read(one!.AsObject()));
         var policies = new PolicySimulation(PolicySet.For(spec)) { Forwarded = new(spec, new([]), [.. live], name => name) };
 
-        Assert.Equal(outcome, policies.Judge(ClusterEnds.Stranger(spec), EndArgument.Parse(spec, "--to", to), port).Outcome);
+        Assert.Equal(outcome, policies.Judge(ClusterEnds.Stranger(spec), NetworkEndArgument.Parse(spec, "--to", to), port).Outcome);
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class SimulatedPathsTests
         var spec = Clusters.Usual with { Nodes = [Clusters.Usual.Nodes[0], hosted] };
         var policies = new PolicySimulation(PolicySet.For(spec));
 
-        Assert.Equal(outcome, policies.Judge(ClusterEnds.JupiterPod(spec), EndArgument.Parse(spec, "--to", to), 8899).Outcome);
+        Assert.Equal(outcome, policies.Judge(ClusterEnds.JupiterPod(spec), NetworkEndArgument.Parse(spec, "--to", to), 8899).Outcome);
     }
 
     [Theory]

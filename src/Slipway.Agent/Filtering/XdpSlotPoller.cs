@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using Slipway.Xdp.Chaining;
+using Slipway.Xdp.Network;
+
+namespace Slipway.Agent.Filtering;
+
+/// <summary>
+/// Polls, on a dedicated thread, the XDP slots that another program owns. The kernel sends no event when the owner replaces its program,
+/// and packets pass unfiltered until the filter is chained in front again. Loading a program does raise an event, so the slots are polled
+/// every few milliseconds for a second after a load, and less often otherwise.
+/// </summary>
+internal sealed class XdpSlotPoller : IDisposable
+{
+    /// <summary>One poll takes about ten microseconds.</summary>
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Used on kernels that do not report program loads.</summary>
+    private static readonly TimeSpan s_intervalWithoutEvents = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>
+    /// Faster polling gains nothing: an update holds the kernel's lock for a grace period of five milliseconds or more, and a poll that
+    /// starts meanwhile resumes as soon as the lock is released.
+    /// </summary>
+    private static readonly TimeSpan s_intervalAfterEvent = TimeSpan.FromMilliseconds(4);
+    private static readonly TimeSpan s_eventLasts = TimeSpan.FromSeconds(1);
+
+    private readonly ProgramLoads _loads = new();
+    private readonly Action<Nics> _poll;
+    private readonly TimeSpan _interval;
+    private readonly Thread _thread;
+    private volatile bool _end;
+
+    /// <param name="poll">Called for each poll, with a netlink socket in the network namespace in which the constructor ran.</param>
+    /// <param name="interval">Time between polls without an event; null for the default.</param>
+    public XdpSlotPoller(Action<Nics> poll, TimeSpan? interval = null)
+    {
+        _poll = poll;
+        _interval = interval ?? (_loads.Hears ? s_interval : s_intervalWithoutEvents);
+        _thread = new Thread(Run, maxStackSize: 256 * 1024) { IsBackground = true, Name = "follow" };
+        _thread.Start();
+    }
+
+    public void Dispose()
+    {
+        _end = true;
+        _loads.Wake();
+        _thread.Join();
+        _loads.Dispose();
+    }
+
+    private void Run()
+    {
+        using var nics = new Nics();
+        var eventAt = long.MinValue;
+        while (true)
+        {
+            var recent = eventAt != long.MinValue && Stopwatch.GetElapsedTime(eventAt) < s_eventLasts;
+            if (_loads.Wait(recent ? s_intervalAfterEvent : _interval))
+            {
+                eventAt = Stopwatch.GetTimestamp();
+            }
+
+            if (_end)
+            {
+                return;
+            }
+
+            _poll(nics);
+        }
+    }
+}

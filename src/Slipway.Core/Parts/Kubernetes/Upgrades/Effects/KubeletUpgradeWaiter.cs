@@ -1,0 +1,88 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Reporting;
+
+namespace Slipway.Core.KubernetesUpgrades.Effects;
+
+/// <summary>Waits until Kubernetes reports that a node's kubelet runs the new version.</summary>
+internal sealed class KubeletUpgradeWaiter(
+    KubernetesFacts facts,
+    FailingServices services,
+    DesiredState desired,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
+{
+    public static KubeletUpgradeWaiter For(RunContext run) =>
+        new(KubernetesFacts.For(run), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
+
+    /// <returns>The node before its kubelet is replaced; null before etcd is bootstrapped.</returns>
+    public async Task<KubernetesNode?> ObserveAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
+        {
+            return null;
+        }
+
+        await facts.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+        return latest.Cluster.NodeFor(node);
+    }
+
+    /// <param name="image">The kubelet's new image.</param>
+    public Task WaitAsync(NodeSpec node, KubernetesNode? before, string image, CancellationToken cancellationToken)
+    {
+        if (before is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        return clock.RetryUntilAsync(
+            clock.Options.ReadyTimeout,
+            async token =>
+            {
+                await facts.AwaitAsync(_ => Task.CompletedTask, token);
+                var reason = FindProblem(node, before, image);
+                if (reason is not null)
+                {
+                    log.ReportWait(node, "waiting for the new kubelet", clock.Options.ReadyTimeout, reason);
+                    await services.ReportAsync(node.Name, token);
+                }
+
+                return reason;
+            },
+            reason => new SlipwayException(
+                FailureReason.TimedOut,
+                $"{node.Name} ({node.Address}): not ready after its kubelet was upgraded: {reason}"
+            )
+            {
+                Node = node.Name,
+                Expected = $"a ready node whose kubelet runs from {image}",
+                Found = reason,
+                Hint =
+                    $"no other kubelet was changed; look at 'talosctl -n {node.Address} logs kubelet', then run the same command to "
+                    + "continue",
+            },
+            cancellationToken
+        );
+    }
+
+    private string? FindProblem(NodeSpec node, KubernetesNode before, string image)
+    {
+        if (latest.Cluster.NodeFor(node) is not { } now)
+        {
+            return "Kubernetes does not list the node";
+        }
+
+        if (!KubeletVersions.MatchesImage(image, now.KubeletVersion))
+        {
+            return $"its kubelet still reports {now.KubeletVersion}";
+        }
+
+        if (before.Ready && !now.Ready)
+        {
+            return now.NotReadyReason ?? "the node is not ready";
+        }
+
+        return null;
+    }
+}

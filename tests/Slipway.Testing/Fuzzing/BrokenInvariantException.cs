@@ -1,0 +1,4 @@
+namespace Slipway.Testing.Fuzzing;
+
+/// <summary>The engine did something that it promises never to do.</summary>
+internal sealed class BrokenInvariantException(string law, string found) : Exception($"{law}\n{found}");

@@ -1,4 +1,0 @@
-namespace Slipway.Testing.Fuzzing;
-
-/// <summary>The engine did something that it promises never to do.</summary>
-internal sealed class BrokenLawException(string law, string found) : Exception($"{law}\n{found}");
