@@ -33,7 +33,7 @@ internal sealed class TestOrder()
         ".Xdp.",
         ".Init.",
         ".Trust.",
-        ".Leaving.",
+        ".NodeLifecycle.",
         ".Acceptance.",
         ".Daemon.",
         ".Verify.",

@@ -16,7 +16,7 @@ internal static class FuzzRun
         var seed = new Option<int>("--seed") { Description = "the same seed gives the same inputs", DefaultValueFactory = _ => 1 };
         var finds = new Option<string>("--finds")
         {
-            Description = "folder for inputs that break a law",
+            Description = "folder for inputs that break an invariant",
             DefaultValueFactory = _ => "finds",
         };
         var corpus = new Option<string?>("--corpus") { Description = "folder with further inputs, each a config, a line %%%% and a patch" };
@@ -34,7 +34,7 @@ internal static class FuzzRun
             ? []
             : Directory.EnumerateFiles(corpus).Order(StringComparer.Ordinal).Select(file => PatchInput.Parse(File.ReadAllText(file)));
         var (fuzzer, clock, inputs, slowest) = (new PatchFuzzer(seed, more), Stopwatch.StartNew(), 0, TimeSpan.Zero);
-        var laws = new Dictionary<string, int>(StringComparer.Ordinal);
+        var invariants = new Dictionary<string, int>(StringComparer.Ordinal);
         PatchInput? current = null;
         using var watch = new Timer(_ => Hanging(finds, current), null, s_hang, Timeout.InfiniteTimeSpan);
         while (clock.Elapsed < time)
@@ -49,7 +49,7 @@ internal static class FuzzRun
             catch (Exception error)
 #pragma warning restore CA1031
             {
-                Keep(finds, laws, current, error);
+                Keep(finds, invariants, current, error);
             }
 
             slowest = clock.Elapsed - started > slowest ? clock.Elapsed - started : slowest;
@@ -58,27 +58,27 @@ internal static class FuzzRun
 
         Console.WriteLine(
             $"{inputs} inputs in {clock.Elapsed.TotalSeconds:0} s, {fuzzer.Outcomes} kinds of outcome, slowest "
-                + $"{slowest.TotalMilliseconds:0} ms, {laws.Count} laws broken, {laws.Values.Sum()} times"
+                + $"{slowest.TotalMilliseconds:0} ms, {invariants.Count} invariants broken, {invariants.Values.Sum()} times"
         );
-        foreach (var (law, times) in laws)
+        foreach (var (invariant, times) in invariants)
         {
-            Console.WriteLine($"  {times} times: {law}");
+            Console.WriteLine($"  {times} times: {invariant}");
         }
 
-        return laws.Count == 0 ? 0 : 1;
+        return invariants.Count == 0 ? 0 : 1;
     }
 
     /// <summary>The first three inputs of each kind: one tells the bug, a few tell its shape.</summary>
-    private static void Keep(string finds, Dictionary<string, int> laws, PatchInput input, Exception error)
+    private static void Keep(string finds, Dictionary<string, int> invariants, PatchInput input, Exception error)
     {
-        var law =
+        var invariant =
             error is BrokenInvariantException
                 ? error.Message.Split('\n')[0]
                 : $"{error.GetType().Name} {error.StackTrace?.Split('\n')[0].Trim()}";
-        var times = laws[law] = laws.GetValueOrDefault(law) + 1;
+        var times = invariants[invariant] = invariants.GetValueOrDefault(invariant) + 1;
         if (times <= 3)
         {
-            var name = Path.Combine(finds, $"find-{laws.Keys.ToList().IndexOf(law)}-{times}");
+            var name = Path.Combine(finds, $"find-{invariants.Keys.ToList().IndexOf(invariant)}-{times}");
             File.WriteAllText(name, input.ToString());
             File.WriteAllText(name + ".txt", error.ToString());
         }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fuzzes by coverage: afl-fuzz (Debian: afl++) drives the laws on instrumented copies of Slipway.Core and YamlDotNet.
+# Fuzzes by coverage: afl-fuzz (Debian: afl++) drives the invariants on instrumented copies of Slipway.Core and YamlDotNet.
 #   tests/Slipway.Fuzz/afl.sh [SECONDS] [FOLDER]     finds go to FOLDER/out/default/crashes and .../hangs
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"

@@ -1,5 +1,5 @@
 using Slipway.Core.Journal;
-using Slipway.EndToEnd.Tests.Leaving;
+using Slipway.EndToEnd.Tests.NodeLifecycle;
 using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Kills;

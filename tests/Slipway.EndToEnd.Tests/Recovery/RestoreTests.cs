@@ -1,5 +1,5 @@
 using Slipway.EndToEnd.Tests.Kills;
-using Slipway.EndToEnd.Tests.Leaving;
+using Slipway.EndToEnd.Tests.NodeLifecycle;
 using Slipway.Rehearsal;
 using Slipway.Testing.Simulation.Commands;
 

@@ -1,4 +1,4 @@
-using Slipway.Kernel.Tests.Running;
+using Slipway.Kernel.Tests.Loading;
 using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;

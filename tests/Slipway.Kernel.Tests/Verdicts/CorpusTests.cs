@@ -1,4 +1,4 @@
-using Slipway.Kernel.Tests.Running;
+using Slipway.Kernel.Tests.Loading;
 using Slipway.Testing.Packets;
 
 namespace Slipway.Kernel.Tests.Verdicts;

@@ -1,6 +1,6 @@
 using System.Net;
+using Slipway.Kernel.Tests.Loading;
 using Slipway.Kernel.Tests.Machine;
-using Slipway.Kernel.Tests.Running;
 using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;

@@ -1,5 +1,5 @@
+using Slipway.Kernel.Tests.Loading;
 using Slipway.Kernel.Tests.Machine;
-using Slipway.Kernel.Tests.Running;
 using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Maps;

@@ -10,7 +10,7 @@ public sealed class PatchFuzzTests
     [Theory]
     [InlineData(1)]
     [InlineData(2026)]
-    public void Damaged_configs_and_patches_break_none_of_the_laws(int seed)
+    public void Damaged_configs_and_patches_break_none_of_the_invariants(int seed)
     {
         var fuzzer = new PatchFuzzer(seed, []);
         for (var number = 0; number < Inputs; number++)

@@ -3,7 +3,7 @@ using Slipway.Testing.Configs;
 
 namespace Slipway.MachineConfig.Tests.Patching;
 
-/// <summary>Laws of patching, on generated configs.</summary>
+/// <summary>Invariants of patching, on generated configs.</summary>
 public sealed class PatchPropertyTests
 {
     private static readonly Gen<string> s_key = OneOf(

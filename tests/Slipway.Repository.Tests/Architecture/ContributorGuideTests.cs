@@ -8,7 +8,7 @@ public sealed partial class ContributorGuideTests
     private static readonly string s_sources = Path.Combine(SourceTree.Root, "src");
 
     [Theory]
-    [InlineData("src/README.md", "Slipway.Core/Checks/Troubles/KnownLogErrors.cs")]
+    [InlineData("src/README.md", "Slipway.Core/Checks/NetworkDiagnosis/KnownLogErrors.cs")]
     [InlineData(".github/CONTRIBUTING.md", "Slipway.Core/Common/Timing/RequestTime.cs")]
     public void Every_path_that_a_page_names_exists(string page, string expectedPath)
     {

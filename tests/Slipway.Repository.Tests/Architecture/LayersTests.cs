@@ -7,7 +7,7 @@ namespace Slipway.Repository.Tests.Architecture;
 public sealed partial class LayersTests
 {
     /// <summary>From the bottom to the top.</summary>
-    private static readonly string[] s_layers = ["Common", "Spec", "Engine", "Parts", "Checks", "Authoring", "Operations"];
+    private static readonly string[] s_layers = ["Common", "Spec", "Engine", "Subsystems", "Checks", "Authoring", "Operations"];
 
     private static readonly string s_core = Path.Combine(SourceTree.Root, "src", "Slipway.Core");
 
@@ -21,14 +21,14 @@ public sealed partial class LayersTests
     public void A_layer_uses_only_those_below_it() => AssertNone(Upward(s_references));
 
     [Fact]
-    public void A_room_of_the_validators_uses_only_those_before_it()
+    public void A_module_of_the_validators_uses_only_those_before_it()
     {
-        string[] rooms = ["Workload", "Validation", "Rpc", "Switching", "Status", "Rollout"];
+        string[] modules = ["Workload", "Validation", "Rpc", "Switching", "Status", "Rollout"];
 
-        Assert.DoesNotContain(SourceTree.Files(s_core), file => FindRoom(file) < 0);
-        AssertNone(s_references.Where(used => FindRoom(used.From) < FindRoom(used.To)));
+        Assert.DoesNotContain(SourceTree.Files(s_core), file => FindModule(file) < 0);
+        AssertNone(s_references.Where(used => FindModule(used.From) < FindModule(used.To)));
 
-        int? FindRoom(string file) => file.Split('/') is ["Parts", "Validators", var room, ..] ? rooms.IndexOf(room) : null;
+        int? FindModule(string file) => file.Split('/') is ["Subsystems", "Validators", var module, ..] ? modules.IndexOf(module) : null;
     }
 
     [Fact]
@@ -60,11 +60,11 @@ public sealed partial class LayersTests
     {
         FileReference[] cycle =
         [
-            new("Parts/A/Effects/X.cs", "Parts/B/Y.cs"),
-            new("Parts/B/Y.cs", "Parts/C/Z.cs"),
-            new("Parts/C/Z.cs", "Parts/A/W.cs"),
+            new("Subsystems/A/Effects/X.cs", "Subsystems/B/Y.cs"),
+            new("Subsystems/B/Y.cs", "Subsystems/C/Z.cs"),
+            new("Subsystems/C/Z.cs", "Subsystems/A/W.cs"),
         ];
-        FileReference upward = new("Spec/S.cs", "Parts/A/W.cs");
+        FileReference upward = new("Spec/S.cs", "Subsystems/A/W.cs");
 
         Assert.Equal([upward], Upward([.. cycle, upward]));
         Assert.Equal(cycle, InCycles([.. cycle, upward]));
@@ -100,6 +100,6 @@ public sealed partial class LayersTests
     }
 
     /// <summary>As src/Slipway.Core/.editorconfig lists them.</summary>
-    [GeneratedRegex("^(Common/Files|Engine/(Gathering|Journal|Operating|Phases|Ports|Running)|Operations/Preparing)/|/Effects/")]
+    [GeneratedRegex("^(Common/Files|Engine/(Gathering|Journal|OperationRuns|Phases|Ports|Execution)|Operations/SpecLoading)/|/Effects/")]
     private static partial Regex Worldly();
 }

@@ -1,4 +1,4 @@
 namespace Slipway.Testing.Fuzzing;
 
 /// <summary>The engine did something that it promises never to do.</summary>
-internal sealed class BrokenInvariantException(string law, string found) : Exception($"{law}\n{found}");
+internal sealed class BrokenInvariantException(string invariant, string found) : Exception($"{invariant}\n{found}");

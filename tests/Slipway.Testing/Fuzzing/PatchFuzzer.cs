@@ -1,7 +1,7 @@
 namespace Slipway.Testing.Fuzzing;
 
 /// <summary>
-/// Tries the laws on damaged configs and patches. It sees no coverage; in place of that an input that ends otherwise than all
+/// Tries the invariants on damaged configs and patches. It sees no coverage; in place of that an input that ends otherwise than all
 /// before it is kept, and damaged further. The same seed gives the same inputs.
 /// </summary>
 internal sealed class PatchFuzzer

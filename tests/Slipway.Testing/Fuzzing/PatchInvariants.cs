@@ -8,7 +8,7 @@ namespace Slipway.Testing.Fuzzing;
 
 /// <summary>
 /// What holds for every config and every patch, however broken: findings and no exceptions; a result that reads back; and the
-/// laws of patching where their conditions are met. Tells what became of the input, by which inputs of a new kind are known.
+/// invariants of patching where their conditions are met. Tells what became of the input, by which inputs of a new kind are known.
 /// </summary>
 internal static class PatchInvariants
 {
@@ -16,7 +16,7 @@ internal static class PatchInvariants
 
     private static readonly ReleaseVersion[] s_versions = [new(1, 10, 0), new(1, 12, 0), new(1, 14, 0)];
 
-    /// <exception cref="BrokenInvariantException">One of the laws does not hold.</exception>
+    /// <exception cref="BrokenInvariantException">One of the invariants does not hold.</exception>
     public static string Check(PatchInput input)
     {
         var plain = Apply(input.Config);
@@ -81,7 +81,7 @@ internal static class PatchInvariants
         }
     }
 
-    /// <summary>The law needs a document that is not there yet.</summary>
+    /// <summary>The invariant needs a document that is not there yet.</summary>
     private static void CheckAddedDocument(string config)
     {
         if (!config.Contains("slipway-added", StringComparison.Ordinal))
@@ -139,11 +139,11 @@ internal static class PatchInvariants
                 .Take(6)
         );
 
-    private static void Assert(bool holds, string law, string found)
+    private static void Assert(bool holds, string invariant, string found)
     {
         if (!holds)
         {
-            throw new BrokenInvariantException(law, found);
+            throw new BrokenInvariantException(invariant, found);
         }
     }
 }

@@ -1,14 +1,14 @@
 namespace Slipway.Core.Timing;
 
 /// <summary>
-/// This is the moment at which an answer was asked for. An answer was true at some time between its question and its arrival, and may
-/// arrive late. So the rule for time is to take the end that proves less:
+/// The time at which a request was sent. A response may arrive late, and was true at some time between the request and its arrival. Each
+/// rule therefore uses the more cautious of these two times:
 /// <list type="bullet">
-/// <item>"Until" gives up only on an answer that was asked after the limit: <see cref="Polling"/>, <see cref="IsAfter"/>.</item>
-/// <item>"Held for" counts from the arrival of the first such answer to the question of the last: <see cref="Streak"/>.</item>
-/// <item>"Valid for" counts from before the request to now: <see cref="LeaseValidity"/>, <see cref="Moment.IsWithin"/>.</item>
+/// <item>A wait times out only on a response that was requested after the deadline: <see cref="Polling"/>, <see cref="IsAfter"/>.</item>
+/// <item>A state has lasted from the arrival of its first response until the request of its last: <see cref="Streak"/>.</item>
+/// <item>A lease is valid from before its request: <see cref="LeaseValidity"/>, <see cref="Moment.IsWithin"/>.</item>
 /// </list>
-/// Only <see cref="AskAsync{T}"/> makes one, so it cannot be taken after the answer.
+/// Only <see cref="AskAsync{T}"/> creates an instance, so the time cannot be taken after the response by mistake.
 /// </summary>
 internal sealed class RequestTime
 {

@@ -18,7 +18,7 @@ public sealed class HandoverTests
     ];
 
     [Fact]
-    public void No_pair_of_states_gets_a_move_that_breaks_a_law() => Assert.All(s_pairs, pair => Assert.True(
+    public void No_pair_of_states_gets_a_move_that_breaks_an_invariant() => Assert.All(s_pairs, pair => Assert.True(
                 Handover.NextMove(pair.Target, pair.Other) switch
                 {
                     SwitchMove.Take => pair is (Spare or Released, not (Silent or Holder or Stuck or Releasing or Hung or Taking)),
