@@ -13,7 +13,9 @@ internal sealed partial class PairScenario
     /// <summary>After so many seconds the votes are back, or a failover or a person is on the way.</summary>
     private const int SecondsToCall = 30;
 
-    /// <summary>Every third seed has late answers. The length is no multiple of three, so that each incident is also played without.</summary>
+    /// <summary>
+    /// Every third seed has late answers. The length is no multiple of three, so that each incident is also played without.
+    /// </summary>
     private static readonly (string Name, Func<PairScenario, Task> Play)[] s_doubleIncidents =
     [
         ("the last node hangs", scenario => scenario.HangLastNodeAsync()),

@@ -6,7 +6,8 @@ using Slipway.FaultInjection.Simulation;
 namespace Slipway.FaultInjection;
 
 /// <summary>
-/// These moves are the incidents of a pair with 'failover: on'. The daemon must bring the votes back, keep out, or call a person with a line
+/// These moves are the incidents of a pair with 'failover: on'. The daemon must bring the votes back, keep out, or call a person with a
+/// line
 /// that works. Each incident begins with a holder that works and a spare that has caught up.
 /// </summary>
 internal sealed partial class PairScenario
@@ -64,7 +65,9 @@ internal sealed partial class PairScenario
 
     private Action<Machine>[] Failures => [StartSlowly, FillDisk, Freeze, Stand, Mute, Stall, LosePower, Isolate];
 
-    /// <summary>The seed chooses one incident of each list, so that a row of seeds plays them all. Random numbers choose the others.</summary>
+    /// <summary>
+    /// The seed chooses one incident of each list, so that a row of seeds plays them all. Random numbers choose the others.
+    /// </summary>
     public async Task<ScenarioLog> PlayUnattendedAsync(int seed)
     {
         _spec = _spec with { Failover = "on" };

@@ -70,10 +70,14 @@ public sealed class NoticingTests : ChainedSlot
     public void Who_waits_is_woken_to_end()
     {
         using var loads = new ProgramLoads();
+
+        // Other tests load programs too, which also ends a wait. So this thread waits many times.
+        var waiting = new Thread(() => Enumerable.Range(0, 1000).ToList().ForEach(_ => loads.Wait(s_never))) { IsBackground = true };
+        waiting.Start();
+
         loads.Wake();
 
-        // Others' tests load programs too, so that what is returned says nothing here.
-        loads.Wait(s_never);
+        Assert.True(waiting.Join(s_patience), "a wait has not ended after the wake-up");
     }
 
     /// <summary>The pacer looks for one second after a load. A busy machine can stall that long, and then no wait would help.</summary>

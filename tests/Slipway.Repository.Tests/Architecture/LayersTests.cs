@@ -17,6 +17,8 @@ public sealed partial class LayersTests
     public void Every_file_lies_in_a_layer() =>
         Assert.DoesNotContain(SourceTree.Files(s_core), file => !s_layers.Contains(file.Split('/')[0]));
 
+    private static readonly Regex s_impure = ReadImpureFiles();
+
     [Fact]
     public void A_layer_uses_only_those_below_it() => AssertNone(Upward(s_references));
 
@@ -42,9 +44,9 @@ public sealed partial class LayersTests
     public void Planning_uses_nothing_that_touches_the_world() =>
         AssertNone(
             s_references.Where(used =>
-                !Worldly().IsMatch(used.From)
+                !s_impure.IsMatch(used.From)
                 && used.From is not ("Operations/Up/UpPhases.cs" or "Operations/Up/Planner.cs")
-                && Worldly().IsMatch(used.To)
+                && s_impure.IsMatch(used.To)
             )
         );
 
@@ -99,7 +101,13 @@ public sealed partial class LayersTests
         Assert.True(lines.Count == 0, string.Join('\n', lines));
     }
 
-    /// <summary>As src/Slipway.Core/.editorconfig lists them.</summary>
-    [GeneratedRegex("^(Common/Files|Engine/(Gathering|Journal|OperationRuns|Phases|Ports|Execution)|Operations/SpecLoading)/|/Effects/")]
-    private static partial Regex Worldly();
+    /// <summary>Matches the files that may have side effects. The compiler reads the same list of folders.</summary>
+    private static Regex ReadImpureFiles()
+    {
+        var folders = FolderList().Match(File.ReadAllText(Path.Combine(s_core, ".editorconfig"))).Groups[1].Value;
+        return new($"^({folders.Replace(',', '|')})/|/Effects/");
+    }
+
+    [GeneratedRegex(@"\[\{(.+)\}/")]
+    private static partial Regex FolderList();
 }

@@ -9,7 +9,9 @@ internal sealed record Arrival(Hook Hook, byte[] Frame, FrameLayout Layout, IRea
     /// <summary>A test run at tc takes less than a page on some kernels.</summary>
     private const int LongestJoinedPayload = 3400;
 
-    /// <summary>The invariant of layouts. The reference sees only the wire: the first packet that passes decides, or else the last.</summary>
+    /// <summary>
+    /// The invariant of layouts. The reference sees only the wire: the first packet that passes decides, or else the last.
+    /// </summary>
     public Judgement Expect(ReferenceFilter reference)
     {
         var alone = OnTheWire.Select(frame => reference.Evaluate(frame)).ToList();

@@ -1,6 +1,8 @@
 namespace Slipway.Core.Timing;
 
-/// <summary>Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="RequestTime"/>.</summary>
+/// <summary>
+/// Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="RequestTime"/>.
+/// </summary>
 internal sealed class Streak(TimeSpan needed)
 {
     private Moment? _firstArrival;

@@ -481,8 +481,13 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_that_the_file_lacks_is_a_placeholder() =>
-        await ImportAsync(ExitCodes.Ok, Head.Replace("kubernetesVersion: v1.33.5\n", "", StringComparison.Ordinal) + OneNode);
+    public async Task A_key_that_the_file_lacks_is_a_placeholder()
+    {
+        var said = await ImportAsync(ExitCodes.Ok, Head.Replace("kubernetesVersion: v1.33.5\n", "", StringComparison.Ordinal) + OneNode);
+
+        Assert.Contains("the file does not set kubernetes.version", said, StringComparison.Ordinal);
+        Assert.Contains("key 'kubernetes' is missing", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Values_of_patches_stay_out_of_git_and_that_is_said()

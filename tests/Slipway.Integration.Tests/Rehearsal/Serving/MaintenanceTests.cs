@@ -104,11 +104,9 @@ public sealed class MaintenanceTests
         );
         Assert.True(await watch.ResponseStream.MoveNext(TestContext.Current.CancellationToken));
         await bench.ConfigureAsync("cp1", bench.ControlPlaneConfig("cp1"));
-        await Assert.ThrowsAnyAsync<Exception>(async () =>
+        await Assert.ThrowsAsync<RpcException>(async () =>
         {
             while (await watch.ResponseStream.MoveNext(TestContext.Current.CancellationToken)) { }
-
-            throw new IOException("ended");
         });
         var version = await bench.Machine("cp1").VersionAsync(new Empty(), RehearsalBench.Call);
         Assert.Equal(talos, version.Messages[0].Version_.Tag);

@@ -118,7 +118,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         };
 
     /// <summary>
-    /// Classifies a member by one observation. Only <see cref="SwitchMemory"/> knows <see cref="Stuck"/> and <see cref="Hung"/>.
+    /// Classifies a member by one observation. Only <see cref="Effects.SwitchMemory"/> knows <see cref="Stuck"/> and <see cref="Hung"/>.
     /// </summary>
     public static MemberState StateOf(PairObservation pair, PairMember? member)
     {

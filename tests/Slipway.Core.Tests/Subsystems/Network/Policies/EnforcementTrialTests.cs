@@ -13,6 +13,9 @@ namespace Slipway.Core.Tests.Subsystems.Network.Policies;
 /// <summary>A node has to answer for 10 seconds with enforced policies, which a timer on it ends after a minute.</summary>
 public sealed class EnforcementTrialTests : RunTestBase
 {
+    /// <summary>When the node began to enforce the policies; null while it is in audit mode.</summary>
+    private TimeSpan? _began;
+
     [Theory]
     [InlineData(0, 11)]
     [InlineData(6, 18)]
@@ -39,6 +42,14 @@ public sealed class EnforcementTrialTests : RunTestBase
     [Fact]
     public Task A_node_that_is_too_slow_for_the_trial_is_not_called_unreachable() => AssertTooSlowAsync(_ => 25);
 
+    [Fact]
+    public async Task A_run_that_is_cancelled_during_the_trial_returns_the_node_to_audit_mode()
+    {
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => TryAsync(_ => 0, cancelsAt: 3));
+
+        Assert.Null(_began);
+    }
+
     private async Task AssertTooSlowAsync(Func<double, double> delay)
     {
         var error = await Assert.ThrowsAsync<SlipwayException>(() => TryAsync(delay));
@@ -49,38 +60,50 @@ public sealed class EnforcementTrialTests : RunTestBase
     }
 
     /// <param name="delay">The seconds that a look at the node's Talos API takes, by the second of the trial in which it begins.</param>
-    private async Task TryAsync(Func<double, double> delay)
+    /// <param name="cancelsAt">The second of the trial from which the run is cancelled.</param>
+    private async Task TryAsync(Func<double, double> delay, double cancelsAt = double.MaxValue)
     {
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         await UpAsync();
         Fake.Desired.Policies[0].Content["spec"]!["nodeSelector"] = new JsonObject();
         var desired = Fake.Desired with { Spec = Fake.Desired.Spec with { Nodes = [Fake.Nodes["w1"].Spec] } };
-        TimeSpan? began = null;
         var pods = Stub.Create<IPods>(
             (method, args) =>
-                args.OfType<IReadOnlyList<string>>().FirstOrDefault() is { } command ? AnswerAsync(command) : method.Invoke(Fake, args)
+                args.OfType<IReadOnlyList<string>>().FirstOrDefault() is { } command
+                    ? AnswerAsync(command, args.OfType<CancellationToken>().Single())
+                    : method.Invoke(Fake, args)
         );
         var node = Stub.Create<ITalosNode>((method, _) => method.Name == nameof(ITalosNode.ObserveAsync) ? ObserveAsync() : null);
         var fleet = Stub.Create<ITalosFleet>(() => node);
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var run = Fake.Context(journal);
 
-        await new EnforcementTrial(fleet, new AgentPods(pods, run.Facts), desired, run.Effects, run.Log, run.Clock).RunAsync(Cancel);
+        await new EnforcementTrial(fleet, new AgentPods(pods, run.Facts), desired, run.Effects, run.Log, run.Clock).RunAsync(
+            cancellation.Token
+        );
 
-        Task<CommandResult> AnswerAsync(IReadOnlyList<string> command)
+        Task<CommandResult> AnswerAsync(IReadOnlyList<string> command, CancellationToken token)
         {
-            began = command switch
+            token.ThrowIfCancellationRequested();
+            _began = command switch
             {
                 ["bash", ..] => Fake.Time.Elapsed,
                 [.., "PolicyAuditMode=Enabled"] => null,
-                _ => began,
+                _ => _began,
             };
-            var mode = Fake.Time.Elapsed - began < TimeSpan.FromMinutes(1) ? "ingress" : "audit-ingress";
+            var mode = Fake.Time.Elapsed - _began < TimeSpan.FromMinutes(1) ? "ingress" : "audit-ingress";
             return Task.FromResult(new CommandResult(0, EndpointText.Host(mode, 2, 2), ""));
         }
 
         async Task<NodeObservation> ObserveAsync()
         {
-            await Task.Delay(TimeSpan.FromSeconds(delay((Fake.Time.Elapsed - began!.Value).TotalSeconds)), Fake.Time, Cancel);
+            var second = (Fake.Time.Elapsed - _began!.Value).TotalSeconds;
+            if (second >= cancelsAt)
+            {
+                await cancellation.CancelAsync();
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(delay(second)), Fake.Time, cancellation.Token);
             return await Fake.Nodes["w1"].ObserveAsync(ObservationDepth.Full, Cancel);
         }
     }

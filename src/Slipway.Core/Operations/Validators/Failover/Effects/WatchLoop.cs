@@ -64,7 +64,9 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         return pass;
     }
 
-    /// <summary>Observes the pair, and polls meanwhile, because a node that dies during an observation makes it run into timeouts.</summary>
+    /// <summary>
+    /// Observes the pair, and polls meanwhile, because a node that dies during an observation makes it run into timeouts.
+    /// </summary>
     /// <param name="hasStoppedWorkingAsync">Polls once, and returns true if the validator has stopped working.</param>
     /// <returns>Null if the validator has stopped working, which makes the observation out of date.</returns>
     public static async Task<PairObservation?> ObserveAsync(

@@ -1,6 +1,6 @@
 using Slipway.Core.Timing;
 
-namespace Slipway.Core.Validators;
+namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Remembers what a switch has learned about the members, beyond what a single observation shows.</summary>
 /// <param name="silentInPlan">The members that were already unresponsive when the switch was planned.</param>
