@@ -128,6 +128,20 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task Without_the_script_a_test_that_needs_a_program_is_skipped_with_the_reason()
+    {
+        _checkout.Variables.Add($"DOTNET_ROOT={Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory())}");
+
+        var run = await _checkout.RunAsync(
+            $"{AppContext.BaseDirectory}Slipway.Repository.Tests",
+            "--filter",
+            "A_download_that_is_not_verified"
+        );
+
+        Assert.Contains("needs curl: run it with './test'", run.StandardOutput, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_stage_tells_its_wall_and_CPU_time_as_it_ends_also_when_it_fails()
     {
         _checkout.Write(Runner("Slipway.Integration.Tests"), "(ulimit -t 2; while :; do :; done); exit 2");
