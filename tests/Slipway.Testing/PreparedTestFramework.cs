@@ -5,7 +5,7 @@ using Xunit.v3;
 namespace Slipway.Testing;
 
 /// <summary>
-/// Skips the tests that need a program, root or minutes of CPU time, unless './test' has prepared the machine. They are skipped at
+/// Skips the tests that need a program, root or a long time, unless './test' has prepared the machine. They are skipped at
 /// discovery, so their fixtures do not start either.
 /// </summary>
 public sealed class PreparedTestFramework : XunitTestFramework
@@ -41,7 +41,7 @@ public sealed class PreparedTestFramework : XunitTestFramework
             var needs = method.Traits.GetValueOrDefault("Needs", []).Where(need => need != "vectors").ToList();
             if (method.Traits.GetValueOrDefault("Runs", []).Contains("idly"))
             {
-                needs.Add("minutes of CPU time");
+                needs.Add("a long time");
             }
 
             return needs.Count == 0 ? null : string.Join(" and ", needs);

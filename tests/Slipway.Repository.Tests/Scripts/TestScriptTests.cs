@@ -169,6 +169,7 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    [Trait("Runs", "idly")]
     public async Task A_process_that_a_test_leaves_behind_is_named_and_ended_and_fails_the_run()
     {
         _checkout.Write(
