@@ -41,7 +41,9 @@ public sealed record ConfigChange
     /// <summary>The full text that <see cref="After"/> may truncate or mask. Set only for chart values and Kubernetes objects.</summary>
     internal Sensitive? Text { get; init; }
 
-    /// <summary>True when the same values are elsewhere in the other config: only the format differs.</summary>
+    /// <summary>
+    /// True if the same values appear elsewhere in the other config, so the setting only moved and its effect is unchanged.
+    /// </summary>
     public bool IsMoved { get; init; }
 
     /// <summary>

@@ -26,7 +26,7 @@ public static class ConfigPatchWriter
             var set = new YamlMappingNode();
             if (right.Remove(document.Identity, out var counterpart))
             {
-                // Talos 1.11 and earlier cannot delete keys inside untyped maps.
+                // Only Talos 1.12 and later can delete keys inside untyped maps.
                 new Writer(FindsAll: talos.IsAtLeast(1, 12)).Maps(
                     TalosTypes.Talos.Document(document.Kind),
                     document.Root,

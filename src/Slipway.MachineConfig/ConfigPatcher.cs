@@ -43,7 +43,8 @@ public static class ConfigPatcher
 
     /// <summary>Returns the patched documents, which are unusable if the findings contain an error.</summary>
     /// <param name="sources">
-    /// Receives the source location of every value in a user's patch. Documents that it marks as shared are not modified.
+    /// Receives the source location of every value in a user's patch. Also tracks the documents that several nodes share, which are copied
+    /// before they are patched.
     /// </param>
     internal static IReadOnlyList<ConfigDocument> Apply(
         ReadConfig config,

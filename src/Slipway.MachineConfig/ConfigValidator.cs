@@ -44,7 +44,7 @@ public static class ConfigValidator
     }
 
     /// <summary>Validates documents that are already parsed.</summary>
-    /// <param name="shared">The original config; its unchanged documents are already validated.</param>
+    /// <param name="shared">The base config that several nodes share. Its unmodified documents are validated only once.</param>
     internal static IReadOnlyList<Diagnostic> Check(
         string file,
         IReadOnlyList<ConfigDocument> documents,

@@ -9,12 +9,14 @@ namespace Slipway.MachineConfig;
 public static class ReportedConfig
 {
     /// <summary>
-    /// Twenty times the document count of a node with many links. Documents are compared one by one, so 100,000 would take a minute.
+    /// The document limit: twenty times the count of a node with many links. Documents are compared one by one, so 100,000 would take a
+    /// minute.
     /// </summary>
     private const int MaxDocuments = 2_000;
 
     /// <summary>
-    /// A Talos API message is limited to 32 MiB, and a node's response contains the config twice: as protobuf and as YAML.
+    /// The config size limit. A Talos API message is limited to 32 MiB, and a node's response contains the config twice: as protobuf and as
+    /// YAML.
     /// </summary>
     private const int MaxMessageBytes = 15 * 1024 * 1024;
 

@@ -3,7 +3,10 @@ using System.Net;
 
 namespace Slipway.Probe;
 
-/// <summary>COMMAND [TARGET] [--option value ...]. Commands read all their options first and then call <see cref="End"/>.</summary>
+/// <summary>
+/// Parses a command line of the form COMMAND [TARGET] [--option value ...]. Commands read all their options first and then call
+/// <see cref="End"/>.
+/// </summary>
 internal sealed class ProbeArguments
 {
     private readonly Dictionary<string, string> _options = new(StringComparer.Ordinal);

@@ -46,12 +46,14 @@ public sealed record Diagnostic
     public bool IsAdvice { get; init; }
 
     /// <summary>
-    /// The part of the cluster that this error blocks from changing, while other parts proceed; null when the error makes the whole file
-    /// unusable.
+    /// The part of the cluster that Slipway must not change while this error exists; other parts can still change. Null when the error
+    /// makes the whole file unusable.
     /// </summary>
     internal string? Stops { get; init; }
 
-    /// <summary>True for a setting that is valid in the config format of Talos 1.13, but not next to a generated document.</summary>
+    /// <summary>
+    /// True if the finding is about a setting in the config format of Talos 1.13 that conflicts with a generated document.
+    /// </summary>
     internal bool IsOldForm { get; init; }
 
     internal bool ClosesFile => Severity == Severity.Error && Stops is null;
@@ -94,7 +96,7 @@ public sealed record Diagnostic
     }
 }
 
-/// <summary>A file that the user gave cannot be used; carries every finding, not just the first.</summary>
+/// <summary>Thrown when a user's file is invalid. Contains all findings, not just the first.</summary>
 public sealed class BadInputException(IReadOnlyList<Diagnostic> diagnostics) : Exception(string.Join('\n', diagnostics))
 {
     public IReadOnlyList<Diagnostic> Diagnostics { get; } = diagnostics;

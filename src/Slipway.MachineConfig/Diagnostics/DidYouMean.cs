@@ -12,7 +12,9 @@ public static class DidYouMean
     /// <summary>Longer words are not treated as typos, which skips the quadratic comparison.</summary>
     private const int Longest = 64;
 
-    /// <summary>The nearest word, or null when none is near: one edit in short words, up to three in long ones.</summary>
+    /// <summary>
+    /// Returns the closest known word, or null if none is close enough. Allows one edit in short words and up to three in long words.
+    /// </summary>
     public static string? Suggest(string written, IEnumerable<string> known)
     {
         var plain = Plain(written);

@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig.Documents;
 /// One document of a machine config, kept as YAML nodes to preserve key order, quotes and unknown fields. Talos' original document has no
 /// kind and is called <c>v1alpha1</c>.
 /// </summary>
-/// <param name="Root">The root map. Patching modifies it in place, so it belongs to the holder of the document.</param>
+/// <param name="Root">The root map. Patching modifies it in place, so copy the map before patching a shared document.</param>
 /// <param name="ApiVersion">Empty for the v1alpha1 document.</param>
 /// <param name="Name">Null when the document has no name.</param>
 public sealed record ConfigDocument(YamlMappingNode Root, string ApiVersion, string Kind, string? Name)

@@ -12,8 +12,8 @@ public static class MachineConfigText
     private static readonly string[] s_legacyKeys = ["machine", "cluster", "debug", "persist"];
 
     /// <summary>
-    /// Parses the documents of a config in order and skips empty ones. Reports invalid YAML, a document that is not a map, a missing kind
-    /// or apiVersion, and duplicate documents.
+    /// Parses the documents of a config in order and skips empty documents. Reports invalid YAML, a document that is not a map, a missing
+    /// kind or apiVersion, and duplicate documents.
     /// </summary>
     /// <param name="file">The file name to use in findings.</param>
     public static IReadOnlyList<ConfigDocument> Parse(string file, string text, ICollection<Diagnostic> findings) =>

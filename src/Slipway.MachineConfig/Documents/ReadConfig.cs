@@ -49,7 +49,10 @@ public sealed class ReadConfig
         return found;
     }
 
-    /// <summary>True for an unmodified document of this config. Always false if Slipway generated the config.</summary>
+    /// <summary>
+    /// True for an unmodified document of this config. Always false if Slipway generated the config, because generated text has no source
+    /// locations.
+    /// </summary>
     internal bool Has(ConfigDocument document) => Places.Has(document.Root);
 
     /// <summary>Validates each document that is still unchanged.</summary>

@@ -17,7 +17,9 @@ internal sealed class DeleteExtractor(PatchFindings findings)
     private YamlMappingNode _root = new();
 
     /// <summary>Returns the delete directives of <paramref name="root"/> in order, and removes them from the document.</summary>
-    /// <param name="isEmpty">True when nothing but the document's own version, kind or name is left.</param>
+    /// <param name="isEmpty">
+    /// True when the document contains nothing but its version, kind or name after the directives are removed.
+    /// </param>
     public IReadOnlyList<DeleteSelector> Extract(YamlMappingNode root, out bool isEmpty)
     {
         _root = root;

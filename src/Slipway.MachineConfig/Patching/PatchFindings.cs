@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Patching;
 
-/// <summary>Collects what is wrong with one patch, each finding with the patch's name, line and path.</summary>
+/// <summary>Collects the findings about one patch. Each finding includes the patch's name, line and path.</summary>
 internal sealed class PatchFindings(string patch, ICollection<Diagnostic> findings)
 {
     public bool HasErrors { get; private set; }

@@ -51,7 +51,7 @@ internal sealed partial class StrategicMerge
         }
 
         var swap = type.Form == MergeForm.KeyedSwap;
-        // For a swap, Talos indexes only the original list, and the last element with a matching key wins.
+        // In a list whose elements are replaced (KeyedSwap), Talos searches only the original elements and replaces the last match.
         var at = swap
             ? index.Matches(type.Names[0], rightMap).TakeWhile(place => place < known).LastOrDefault(-1)
             : index.Matches(KeyOf(type, rightMap), rightMap).FirstOrDefault(-1);
@@ -95,8 +95,8 @@ internal sealed partial class StrategicMerge
     }
 
     /// <summary>
-    /// Go compares the structs with ==, so two pointers are equal only when both are nil: selectors with <c>physical</c>
-    /// never match.
+    /// Compares two structs as Go's == does. Pointer fields are equal only when both are nil, so selectors that set <c>physical</c> never
+    /// match.
     /// </summary>
     private static bool SameFields(MergeStruct type, YamlMappingNode left, YamlMappingNode right) =>
         type.Fields.All(field =>

@@ -12,7 +12,8 @@ namespace Slipway.MachineConfig.Patching;
 internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings findings)
 {
     /// <summary>
-    /// From Talos 1.12, an explicit zero behind a pointer overrides the existing value. Earlier versions ignore it like any other zero.
+    /// True from Talos 1.12, where an explicit zero in a pointer field overrides the existing value. Earlier versions ignore it like any
+    /// other zero.
     /// </summary>
     private readonly bool _zeroesOverride = talos >= new ReleaseLine(1, 12);
 
@@ -34,7 +35,9 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
     }
 
     /// <summary>Merges two values, where null means absent. If <paramref name="left"/> is a collection, it is modified in place.</summary>
-    /// <param name="overwrite">True below a pointer, where an explicit zero overrides the existing value.</param>
+    /// <param name="overwrite">
+    /// True for the value of a pointer field on Talos 1.12 or later, where an explicit zero overrides the existing value.
+    /// </param>
     private YamlNode? Value(MergeType type, YamlNode? left, YamlNode? right, string path, bool overwrite = false)
     {
         if (type.Pointer)
@@ -209,9 +212,9 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
 }
 
 /// <summary>
-/// Talos decodes an endpoint into Go's url.URL and merges that struct: scheme, host, path, query and fragment each override
-/// only when the patch has them. So <c>https://10.0.0.1</c> over <c>https://127.0.0.1:6443/</c> gives <c>https://10.0.0.1/</c>.
-/// The parts are those of RFC 3986, appendix B.
+/// Merges URLs as Talos does. Talos decodes an endpoint into Go's url.URL, so scheme, host, path, query and fragment each override only
+/// when the patch has them. For example, patching <c>https://127.0.0.1:6443/</c> with <c>https://10.0.0.1</c> gives
+/// <c>https://10.0.0.1/</c>. URLs are split as in RFC 3986, appendix B.
 /// </summary>
 internal static partial class UrlMerge
 {

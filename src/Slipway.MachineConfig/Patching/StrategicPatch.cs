@@ -137,7 +137,7 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
         return own;
     }
 
-    /// <summary>Talos drops blank lines before an inline manifest when it decodes one.</summary>
+    /// <summary>Removes blank lines from the start of each inline manifest, as Talos does when it decodes the manifest.</summary>
     private static void TrimInlineManifests(YamlMappingNode root)
     {
         if ((root.Find("cluster") as YamlMappingNode)?.Find("inlineManifests") is not YamlSequenceNode manifests)

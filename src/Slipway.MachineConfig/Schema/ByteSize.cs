@@ -26,7 +26,7 @@ internal static class ByteSize
             return false;
         }
 
-        // A number of 25 digits times 2^60 is more than a decimal holds.
+        // Check the limit by division, because a 25-digit number times 2^60 (EiB) would overflow a decimal.
         if (number > ulong.MaxValue / factor)
         {
             return false;

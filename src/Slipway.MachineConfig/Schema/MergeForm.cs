@@ -30,7 +30,9 @@ internal enum MergeForm
     /// <summary>Merged by URL component; components that the patch omits are kept.</summary>
     Url,
 
-    /// <summary>Always overrides, also when absent: sizes and CEL expressions have such a Merge method.</summary>
+    /// <summary>
+    /// Always overrides, even when the patch omits the field. Talos' Merge methods for sizes and CEL expressions behave this way.
+    /// </summary>
     Always,
 
     /// <summary>Cannot be merged: Talos reports an error when both the config and the patch have a value.</summary>

@@ -152,7 +152,7 @@ internal sealed class ConfigValue
     public void Warning(string message, string? expected = null, string? hint = null) =>
         _context.Warning(_place, _path, message, expected, hint);
 
-    /// <summary>Reports a choice of the user's that works, but that Talos advises against.</summary>
+    /// <summary>Reports advice about a user's setting that works but that Talos discourages.</summary>
     public void Advice(string message, string hint)
     {
         if (!_undecodable && !_context.IsGenerated(_place))

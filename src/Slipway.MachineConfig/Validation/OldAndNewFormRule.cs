@@ -88,7 +88,9 @@ internal static class OldAndNewFormRule
             : $"write it into a document of apiVersion v1alpha1 and kind {document.Kind}";
     }
 
-    /// <summary>Lists the fields of an old section that neither its document nor any other document has.</summary>
+    /// <summary>
+    /// Lists the fields of a v1alpha1 section that have no equivalent in the document that replaces it, or in any other document.
+    /// </summary>
     private static List<string> FindDroppedFields(ConfigDocument document, YamlNode old, string path)
     {
         var replacesSection = LegacyFieldMapping.All.Contains(new LegacyFieldMapping(document.Kind, null, path));

@@ -46,7 +46,7 @@ internal sealed class ValidationContext(
     /// <summary>A value of the v1alpha1 document by its dotted path.</summary>
     public YamlNode? Find(string path) => Legacy.FindPath(path);
 
-    /// <summary>The key of the v1alpha1 document at a dotted path; null when it is not there.</summary>
+    /// <summary>Returns the key node at a dotted path of the v1alpha1 document; null if the path does not exist.</summary>
     public YamlNode? KeyOf(string path)
     {
         var end = path.LastIndexOf('.');

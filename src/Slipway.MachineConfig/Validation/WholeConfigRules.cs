@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig.Validation;
 /// <summary>Rules that span all documents: pkg/machinery/config/container/validate.go.</summary>
 internal static class WholeConfigRules
 {
-    /// <summary>The kinds with the marker ControlplaneOnlyDocument.</summary>
+    /// <summary>The kinds that Talos allows only on control planes, which it marks with ControlplaneOnlyDocument.</summary>
     private static readonly HashSet<string> s_controlPlaneKinds = new(StringComparer.Ordinal)
     {
         "KubeAPIServerConfig",
@@ -55,7 +55,9 @@ internal static class WholeConfigRules
         ContainerOrder(context);
     }
 
-    /// <summary>Checks that discovery has the cluster ID and secret, and that KubeSpan has discovery to find its peers.</summary>
+    /// <summary>
+    /// Checks that discovery has the cluster ID and secret, and that discovery is enabled if KubeSpan needs it to find peers.
+    /// </summary>
     private static void Discovery(ValidationContext context)
     {
         var legacy = context.Value("cluster.discovery");

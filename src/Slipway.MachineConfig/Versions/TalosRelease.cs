@@ -26,7 +26,8 @@ public sealed record TalosRelease(string Line, int KubernetesFirst, int Kubernet
     public static TalosRelease? ForVersion(ReleaseVersion talos) => Supported.FirstOrDefault(release => release.Line == talos.Line);
 
     /// <summary>
-    /// Returns the known release, or extrapolates: so far, each Talos minor version has shifted its Kubernetes range up by one.
+    /// Returns the release for a Talos version, extrapolated if the version is unknown. So far, each Talos minor version has shifted its
+    /// Kubernetes range up by one.
     /// </summary>
     internal static TalosRelease Assume(ReleaseVersion talos)
     {

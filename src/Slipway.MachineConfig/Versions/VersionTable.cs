@@ -176,7 +176,7 @@ internal sealed record KnownProduct(string Name, IReadOnlyList<KnownMinorVersion
 /// <summary>One minor version of a product. A null property is unknown or does not apply to the product.</summary>
 internal sealed record KnownMinorVersion(ReleaseLine Line, string Source)
 {
-    /// <summary>The newest release that was seen.</summary>
+    /// <summary>The newest release of this minor version when the table was last updated.</summary>
     public ReleaseVersion? Newest { get; init; }
 
     /// <summary>The end-of-life date: the last day on which the version gets fixes.</summary>

@@ -11,7 +11,9 @@ internal static partial class SopsFile
 
     private const string Mark = $"{ValueStart}AES256_GCM,";
 
-    /// <summary>False for a plain file that only quotes an encrypted one, as an inline manifest may.</summary>
+    /// <summary>
+    /// True if SOPS encrypted this file. False for a plain file that only embeds encrypted text, for example in an inline manifest.
+    /// </summary>
     public static bool IsEncrypted(string text) => HasCiphertext(text) && (IsJson(text) ? JsonSection() : YamlSection()).IsMatch(text);
 
     public static bool HasCiphertext(string text) => text.Contains(Mark, StringComparison.Ordinal);
@@ -41,7 +43,10 @@ internal static partial class SopsFile
     /// Returns the command that encrypts a file as one binary value. If sops parsed the file as YAML, its rules could leave parts
     /// unencrypted, and 1.10 would become 1.1.
     /// </summary>
-    /// <param name="isPartlyEncrypted">True to decrypt into a pipe first, so that a failure leaves the file unchanged.</param>
+    /// <param name="isPartlyEncrypted">
+    /// True if the file is already partly encrypted. The command then decrypts it into a pipe first, so that a failure leaves the file
+    /// unchanged.
+    /// </param>
     public static string WriteEncryptCommand(string file, bool isPartlyEncrypted = false)
     {
         const string Encrypt = "sops encrypt --input-type binary";

@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig.Yaml;
 /// <summary>Reports invisible and look-alike characters in a typed or pasted file, with their line and column.</summary>
 public static class TypedText
 {
-    /// <summary>Limits the findings, because a file from a word processor has such characters on every line.</summary>
+    /// <summary>The maximum number of findings. A file from a word processor can have such characters on every line.</summary>
     private const int Max = 20;
 
     /// <summary>Returns a warning for each word that contains an invisible or look-alike character.</summary>
@@ -18,8 +18,8 @@ public static class TypedText
         [.. FindOddCharacters(file, text).Where(odd => !findings.Contains(odd with { Severity = Severity.Error })), .. findings];
 
     /// <summary>
-    /// Adds odd characters to a parser's findings. Characters that cause errors are reported as errors in place of those errors, because
-    /// one no-break space can make a dozen keys unknown or missing.
+    /// Adds findings about invisible and look-alike characters to a parser's findings. If correcting the characters removes parser errors,
+    /// the characters are reported in place of those errors. One no-break space can make a dozen keys unknown or missing.
     /// </summary>
     /// <param name="read">The parser, which is run again on the text with the characters corrected.</param>
     internal static IReadOnlyList<Diagnostic> Explain(
@@ -89,8 +89,8 @@ public static class TypedText
         };
 
     /// <summary>
-    /// Reports an odd character as an error. The word may be a secret, so it is shown only if the parser's error shows it, and its
-    /// correction only if that is valid.
+    /// Reports an odd character as an error. The word may be a secret, so it is quoted only if the parser's error already quotes it. The
+    /// corrected word is suggested only if it is valid.
     /// </summary>
     private static Diagnostic Blame(
         string file,

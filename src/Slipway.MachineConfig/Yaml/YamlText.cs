@@ -18,9 +18,9 @@ public static class YamlText
     private const int LongestKept = 32 * 1024;
 
     /// <summary>
-    /// Caches the events of recently scanned valid texts, because a run reads each machine config dozens of times and scanning dominates
-    /// the cost. Events are immutable, so each caller still gets its own nodes. They contain secrets, so an entry lives no longer than its
-    /// text.
+    /// Caches the parser events of recently scanned valid texts, because a run reads each machine config dozens of times and scanning
+    /// dominates the cost. Events are immutable, and each caller builds separate nodes from them. The events contain secrets, so an entry
+    /// lives no longer than its text.
     /// </summary>
     private static readonly ConditionalWeakTable<string, Tuple<YamlLimits, IReadOnlyList<ParsingEvent>>> s_scanned = [];
 
@@ -133,7 +133,7 @@ public static class YamlText
         return [];
     }
 
-    /// <summary>True for what an empty document or an explicit null loads as.</summary>
+    /// <summary>True for the root node of an empty document, or for an explicit null.</summary>
     public static bool IsEmpty(YamlNode node) => node is YamlScalarNode scalar && YamlScalars.KindOf(scalar) == YamlScalarKind.Null;
 
     private static void Keep(string text, YamlLimits limits, IReadOnlyList<ParsingEvent> events)

@@ -7,12 +7,12 @@ using Slipway.Probe.Wire;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Commands that test the filter's guard mode: they cause the packet loss that arms it, and act as an unknown sender that exceeds a rate
-/// limit.
+/// Commands that test the XDP filter's guard mode. They cause the packet loss that makes the filter start dropping, and act as an unknown
+/// sender that exceeds a rate limit.
 /// </summary>
 internal static class GuardCommands
 {
-    /// <summary>The bursts last three seconds, so that the packet loss overlaps with the load from another pod.</summary>
+    /// <summary>30 bursts at 100 ms intervals last three seconds, so the packet loss overlaps with the load from another pod.</summary>
     private const int Bursts = 30,
         DatagramsPerBurst = 50;
 
@@ -26,7 +26,8 @@ internal static class GuardCommands
     private static readonly TimeSpan s_stay = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Causes packet loss by sending to its own socket without reading it. No packet leaves the node, and no other socket is affected.
+    /// Causes packet loss by sending to a socket that this command opens but does not read. No packet leaves the node, and no other socket
+    /// is affected.
     /// </summary>
     public static ProbeReport Overflow(ProbeArguments args)
     {
@@ -102,7 +103,7 @@ internal static class GuardCommands
         var address = target.Serialize();
         var message = new byte[1];
         var sent = Repeat(rate, seconds, () => socket.SendTo(message, SocketFlags.None, address));
-        // A slow sender may stay below its rate limit, which would look like a failure of the filter.
+        // Fail if sending was too slow: the traffic might stay below the filter's rate limit, and the filter would seem not to work.
         return sent >= 0.75 * rate * seconds
             ? new ProbeReport { Command = args.Command, Packets = sent }
             : throw new IOException($"the pod could send only {sent} of {rate * seconds} datagrams; repeat it when its node is less busy");

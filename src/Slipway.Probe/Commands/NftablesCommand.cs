@@ -112,7 +112,7 @@ internal static class NftablesCommand
         return null;
     }
 
-    /// <summary>Messages and attributes are aligned to four bytes.</summary>
+    /// <summary>Skips a message or attribute, including its padding to a multiple of four bytes.</summary>
     private static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> bytes, int length) => bytes[Math.Min((length + 3) & ~3, bytes.Length)..];
 
     private static IOException CreateError(int error) => new($"cannot list nftables: {Marshal.GetPInvokeErrorMessage(error)}");

@@ -6,6 +6,6 @@ public sealed record AgentProgram
     /// <summary>Absolute path of xdp-agent.</summary>
     public required string Agent { get; init; }
 
-    /// <summary>Absolute path of the BPF object that it loads.</summary>
+    /// <summary>Absolute path of the BPF object that the agent loads.</summary>
     public required string Filter { get; init; }
 }

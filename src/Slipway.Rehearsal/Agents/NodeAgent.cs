@@ -124,7 +124,7 @@ internal sealed class NodeAgent : IDisposable
 
     /// <summary>
     /// Waits for the agent's first status, then reads one of its files. The writtenAt and startedAt times are shifted to the rehearsal's
-    /// clock, which runs ahead of the agent's.
+    /// clock, which runs ahead of the real clock that the agent uses.
     /// </summary>
     /// <param name="path">The file's path on the node.</param>
     /// <returns>Null if the agent has not written the file.</returns>
@@ -161,7 +161,7 @@ internal sealed class NodeAgent : IDisposable
         _shell.Dispose();
     }
 
-    /// <summary>Whether the node serves this path out of the agent's folder.</summary>
+    /// <summary>True if the path is in the agent's status folder, so reads of it go to the real agent.</summary>
     public static bool Owns(string path) => Path.GetDirectoryName(path) == StatusFolder;
 
     private void Toggle()

@@ -25,7 +25,7 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
         _agents[node] = new NodeAgent(program, Path.Combine(_folder, $"{node}-{Guid.NewGuid():N}"), links, config);
     }
 
-    /// <summary>Stops a node's agent without waiting for it to exit, because the caller blocks all machines.</summary>
+    /// <summary>Stops a node's agent without waiting for it to exit, because waiting would block all simulated machines.</summary>
     public void Remove(string node)
     {
         if (_agents.TryRemove(node, out var agent))

@@ -31,7 +31,9 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
 
     public bool IsMissingFile => string.IsNullOrEmpty(File) && Finding is null;
 
-    /// <summary>True if the agent observes although its configuration says guard or enforce.</summary>
+    /// <summary>
+    /// True if the agent falls back from guard or enforce mode to observe mode, because it needs a stake table and has none configured.
+    /// </summary>
     public bool FallsBack => NeedsStakeTable && Config["stake"] is null && (string?)Config["mode"] is "guard" or "enforce";
 
     /// <summary>The effective mode, spelled as in the agent's status.</summary>
@@ -44,7 +46,10 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
             _ => "Observe",
         };
 
-    /// <summary>The simulated clock stops while a rehearsal is idle, so the real time that an operator waits counts too.</summary>
+    /// <summary>
+    /// Returns the longer of the simulated and the real uptime. The simulated clock stops while a rehearsal is idle, so the real time that
+    /// an operator waits must count too.
+    /// </summary>
     public TimeSpan GetUptime(DateTimeOffset now)
     {
         var simulated = now - StartedAt;

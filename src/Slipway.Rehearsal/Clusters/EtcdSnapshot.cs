@@ -15,7 +15,7 @@ internal static class EtcdSnapshot
 {
     private const string StoreKey = "/rehearsal/store";
 
-    /// <param name="ca">The Kubernetes CA; null before there was an API server.</param>
+    /// <param name="ca">The Kubernetes CA; null if no API server has started yet.</param>
     public static byte[] Write(byte[] content, string? ca = null, DateTimeOffset now = default, IEnumerable<EtcdMembership>? members = null)
     {
         (string Key, byte[] Value)[] keys = [(StoreKey, content), .. ca is null ? [] : Marks(ca, now)];

@@ -12,7 +12,7 @@ internal interface IRehearsalSite : IRehearsedKubernetes
     /// <summary>The address at which the Kubernetes API will listen.</summary>
     Uri Endpoint { get; }
 
-    /// <param name="machine">Its index, control planes first.</param>
+    /// <param name="machine">The machine's index; control planes come first.</param>
     IPAddress AddressOf(int machine);
 
     /// <summary>Binds a socket on the host that has this address.</summary>

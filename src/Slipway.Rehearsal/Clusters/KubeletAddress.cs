@@ -9,8 +9,8 @@ namespace Slipway.Rehearsal.Clusters;
 internal static class KubeletAddress
 {
     /// <summary>
-    /// Returns the node's InternalIP. The loopback address represents the machine's first address, and any DHCP lease that the rehearsal
-    /// does not know.
+    /// Returns the node's InternalIP. In a rehearsal, the machine's loopback address replaces its first address and any DHCP lease that is
+    /// not simulated.
     /// </summary>
     public static IPAddress Choose(RehearsedNode node)
     {

@@ -9,8 +9,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// State shared by a cluster's nodes: the issuer of worker certificates, etcd, the Kubernetes API. Nodes belong to
-/// one cluster when their configs have the same Talos CA and token. Guarded by the world's lock.
+/// State shared by a cluster's nodes: trustd, etcd and the Kubernetes API. Nodes belong to one cluster when their configs have the same
+/// Talos CA and token. Guarded by the simulation's lock.
 /// </summary>
 internal sealed class RehearsedCluster(SimulationState world, string key)
 {
@@ -63,7 +63,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         var etcd = new EtcdState();
         etcd.Members.Add(EtcdMembership.Create(node, content is null ? "etcd-cluster" : ""));
         etcd.Running.Add(node);
-        // Waiting nodes join the first cluster, unless no powered-on machine still has its data.
+        // The new etcd cluster replaces the current cluster only if no powered-on machine still has the current cluster's data. Otherwise,
+        // waiting nodes keep joining the current cluster.
         if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not NodeApiMode.Away }))
         {
             Serve(etcd, content);
@@ -186,7 +187,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
     }
 
-    /// <summary>This control plane's API server stopped.</summary>
+    /// <summary>Records that this control plane's API server has stopped. Its virtual IPs can move to another node after a delay.</summary>
     public void ApiServerDown(RehearsedNode node)
     {
         _apiServers.Remove(node);
@@ -299,8 +300,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     }
 
     /// <summary>
-    /// Simulates a second restore at the same address, which repeats the member ID and cluster ID. The previous cluster's leader treats
-    /// that member as its own and overwrites its data, as observed on Talos 1.13.9.
+    /// Simulates the effect of restoring twice at the same address, which produces the same member ID and cluster ID again. The previous
+    /// cluster's leader then takes over the restored member and overwrites its data, as observed on Talos 1.13.9.
     /// </summary>
     private void OverwriteRestoredMember(EtcdState previous)
     {

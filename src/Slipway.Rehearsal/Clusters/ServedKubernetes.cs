@@ -17,8 +17,10 @@ namespace Slipway.Rehearsal.Clusters;
 /// <summary>
 /// Connects the simulated Kubernetes API server to the Talos side of a rehearsal. Calls run in order, on a background thread.
 /// </summary>
-/// <param name="containers">Supplies the containers of a cluster with this store.</param>
-/// <param name="endpoint">The rehearsal's endpoint. It responds only through a virtual IP or after <see cref="StartLoadBalancer"/>.</param>
+/// <param name="containers">Creates the simulated containers for the cluster's object store.</param>
+/// <param name="endpoint">
+/// The cluster's API endpoint. It responds only if it is a virtual IP that a node holds, or after <see cref="StartLoadBalancer"/>.
+/// </param>
 /// <param name="machines">The addresses of all machines. One certificate covers every control plane, including those added later.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,

@@ -3,7 +3,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The trustd services of a cluster's control planes. They sign the certificate that a worker's API needs. Guarded by the world's lock.
+/// The trustd services of a cluster's control planes. They sign the certificate that a worker's Talos API needs. Guarded by the
+/// simulation's lock.
 /// </summary>
 internal sealed class Trustd(SimulationState world, VirtualIps virtualIps)
 {
@@ -46,8 +47,8 @@ internal sealed class Trustd(SimulationState world, VirtualIps virtualIps)
     }
 
     /// <summary>
-    /// trustd starts only with a synchronized clock (Talos: services/trustd.go). Workers find it through discovery or at the endpoint
-    /// (controllers/secrets/api.go).
+    /// True if this node's trustd is running and workers can find it. trustd starts only with a synchronized clock (Talos:
+    /// services/trustd.go). Workers find it through discovery or at the cluster endpoint (controllers/secrets/api.go).
     /// </summary>
     private bool CanSign(RehearsedNode node) =>
         !node.IsNtpBlocked && (node.Active?.HasDiscovery == true || !virtualIps.IsEndpointUnassigned(node));

@@ -7,11 +7,11 @@ namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
 /// Elects the holder of each virtual IP (Talos: controllers/network/operator/vip.go). A control plane is a candidate while its etcd works,
-/// even if its API server is down. Guarded by the world's lock.
+/// even if its API server is down. Guarded by the simulation's lock.
 /// </summary>
 internal sealed class VirtualIps
 {
-    /// <summary>Measured on Talos 1.13: a holder whose API server has stopped keeps the address for this long.</summary>
+    /// <summary>How long a node keeps a virtual IP after its API server has stopped, as measured on Talos 1.13.</summary>
     public static readonly TimeSpan Lingering = TimeSpan.FromSeconds(40);
 
     public IReadOnlyDictionary<IPAddress, (RehearsedNode Node, string Link)> Holders { get; private set; } =

@@ -1,6 +1,8 @@
 namespace Slipway.Rehearsal.Commands;
 
-/// <summary>The spec files in which simulated machines look up images: the rehearsal's own, and those of the latest commands.</summary>
+/// <summary>
+/// The spec files in which simulated machines look up images: the rehearsal's spec, and the specs that recent commands used.
+/// </summary>
 internal sealed class KnownSpecs(IReadOnlyList<string> own)
 {
     private const int MaxOthers = 8;

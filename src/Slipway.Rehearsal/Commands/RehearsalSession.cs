@@ -118,7 +118,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
         var assumesArguments = isUsersSpec || options.HasCpuLayout;
         return options with
         {
-            // The endpoint of the user's spec is in another network.
+            // The endpoint in the user's spec is in another network, so a simulated load balancer replaces it.
             HasLoadBalancer = options.HasLoadBalancer || isUsersSpec,
             AssumesServices = isUsersSpec,
             OnSpec = specs.Add,

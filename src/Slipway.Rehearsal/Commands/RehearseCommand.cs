@@ -78,7 +78,8 @@ internal sealed class RehearseCommand : SlipwayCommand
         try
         {
             PrivateFolder(folder);
-            // Rehearsal() creates the clock. Creating it in this async flow makes it pause while the run computes.
+            // Rehearsal() creates the virtual clock. It must be created in this async flow, so that the clock pauses while this flow is
+            // computing.
             await using var session = await StartAsync(context, _options.Rehearsal(context, folder), folder, cancellationToken);
             context.Output.Redactor.Register(session.Cluster.Secrets);
             if (context.Settings.File is not null)
@@ -241,7 +242,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             };
         }
 
-        // With --keep the command runs on until Ctrl-C.
+        // Print the result now, because with --keep the command continues until Ctrl-C.
         context.Output.FlushResult();
         return proof?.Evidence.Failed > 0 ? ExitCodes.Preflight : ExitCodes.Ok;
     }

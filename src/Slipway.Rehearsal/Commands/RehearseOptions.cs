@@ -149,9 +149,10 @@ internal sealed class RehearseOptions
             Faults = Faults(context),
             Kinds = [.. (context.Get(_kinds) ?? []).SelectMany(value => value.Split(',')).Select(ReadKind)],
             Filter = true,
-            // A spec that is kept starts in mode observe, because scripts edit it.
+            // If the spec outlives this command, start the filter in observe mode instead of guard mode, because scripts edit that spec.
             GuardsFloods = context.Get(Folder) is null && !context.Get(Keep) && !context.Get(Blank),
-            // For blank machines, 'init' writes the ports, and scripts that use the generated spec append their own 'policies' key.
+            // Omit the gossip ports for blank machines: 'init' writes the ports, and scripts that use the generated spec append a
+            // 'policies' key themselves.
             OpensGossip = !context.Get(Blank),
             // A CPU layout needs kernel arguments in the installer, which gets in the way of editing the spec or trying other images.
             HasCpuLayout =

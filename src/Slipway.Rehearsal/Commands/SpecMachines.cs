@@ -34,7 +34,10 @@ internal static class SpecMachines
         };
     }
 
-    /// <summary>A node without <c>interface</c> relies on DHCP or the platform to give its links the spec's MTU.</summary>
+    /// <summary>
+    /// Gives the machine's links the spec's MTU if the node has no <c>interface</c>, because such a node relies on DHCP or the platform to
+    /// set it.
+    /// </summary>
     private static NodeHardware FitMtu(NodeHardware stock, RenderRequest request) =>
         request.Node.Interface is null ? stock with { DefaultMtu = request.Spec.Network.Mtu } : stock;
 

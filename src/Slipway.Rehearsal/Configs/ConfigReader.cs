@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Configs;
 /// </summary>
 internal static class ConfigReader
 {
-    /// <param name="saved">True for the config that a node finds on its own disk.</param>
+    /// <param name="saved">True for a config that a node loads from its disk at boot.</param>
     public static ConfigReading Read(string text, ReleaseVersion talos, NodeHardware hardware, bool installed, bool saved = false)
     {
         var findings = new List<Diagnostic>();

@@ -74,7 +74,7 @@ internal static partial class InstallTargets
                 }
             );
 
-    /// <summary>Talos matches these with shell-like wildcards.</summary>
+    /// <summary>Matches a disk selector value with shell-style wildcards, as Talos does. A null pattern matches every value.</summary>
     private static bool Matches(string? pattern, string value) =>
         pattern is null || System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false);
 

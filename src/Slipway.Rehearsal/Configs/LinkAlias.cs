@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>A name that a LinkAliasConfig gives to a NIC.</summary>
-/// <param name="Number">The zero-based index among the matching NICs, which an alias that ends with <c>%d</c> numbers.</param>
+/// <param name="Number">For an alias that ends with <c>%d</c>, the zero-based index among the matching NICs; otherwise 0.</param>
 internal sealed record LinkAlias(List<NicSelector> Alternatives, int Number)
 {
     /// <summary>The selector that a machine's NICs must satisfy for this name to exist.</summary>

@@ -1,6 +1,8 @@
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>machine.files, which a node writes at every boot (Talos: v1alpha1_sequencer_tasks.go, WriteUserFiles).</summary>
+/// <summary>
+/// Checks the machine.files entries, which a node writes at every boot (Talos: v1alpha1_sequencer_tasks.go, WriteUserFiles).
+/// </summary>
 internal static class MachineFiles
 {
     /// <returns>Talos' error message if the boot fails; null if every file can be written.</returns>

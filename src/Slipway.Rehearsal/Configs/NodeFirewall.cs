@@ -28,7 +28,7 @@ internal static class NodeFirewall
 
     public static bool Blocks(NodeConfig config) => config.Document("NetworkDefaultActionConfig").TextAt("ingress") == "block";
 
-    /// <summary>Sources that the rules of a TCP port allow.</summary>
+    /// <summary>Returns the ingress source list of each rule that covers this TCP port.</summary>
     private static IEnumerable<YamlNode?> Rules(NodeConfig config, int port) =>
         config
             .DocumentsOf("NetworkRuleConfig")

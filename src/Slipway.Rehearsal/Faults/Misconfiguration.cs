@@ -80,7 +80,7 @@ public enum Misconfiguration
     /// <summary>The NIC lacks the bandwidth manager's fq qdiscs, although the agent reports the bandwidth manager as enabled.</summary>
     NoFairQueue,
 
-    /// <summary>Another program holds the NIC's XDP hook, so the packet filter sits behind it.</summary>
+    /// <summary>Another program is attached to the NIC's XDP hook, so the packet filter runs after that program.</summary>
     XdpSlotTaken,
 
     /// <summary>Hubble's relay does not reach the node.</summary>
@@ -120,7 +120,8 @@ public enum Misconfiguration
     HolderHangs,
 
     /// <summary>
-    /// The validator lacks one of its own blocks when it first holds the staked identity, and stalls until it releases the identity.
+    /// The validator is missing a block that its identity produced when it takes the staked identity. Its replay stalls until it gives up
+    /// that identity.
     /// </summary>
     HolderStands,
 
@@ -139,7 +140,9 @@ public enum Misconfiguration
     /// <summary>The boot medium is an ISO instead of iPXE, so Talos halts when it finds META on a disk.</summary>
     BootsFromIso,
 
-    /// <summary>The kernel lacks efibc, so after a kexec Talos still reports the entry that the firmware booted.</summary>
+    /// <summary>
+    /// The kernel lacks the efibc module, so after a kexec Talos still reports the boot entry that the firmware originally started.
+    /// </summary>
     StaleBootEntry,
 
     /// <summary>The machine loses its power for a minute while its first upgrade is written.</summary>

@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Files;
 /// <summary>
 /// Simulates the files that the XDP agent writes on a node whose image has the extension, unless a real agent runs there. They report
 /// synthetic traffic of 1,000 packets per second since boot. Once the stake table lists the node, 1% comes from an unknown sender and
-/// exceeds a rate limit. The node loses no packets, so guard mode never arms.
+/// exceeds a rate limit. The node loses no packets, so guard mode never starts dropping.
 /// </summary>
 internal static class FilterFiles
 {
@@ -170,7 +170,9 @@ internal static class FilterFiles
         };
     }
 
-    /// <summary>The agent starts a new observation whenever it starts, and a new config restarts it.</summary>
+    /// <summary>
+    /// Builds the statistics of the current observation period, which begins when the agent starts. A new config restarts the agent.
+    /// </summary>
     private static JsonObject Observation(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
         var seconds = (long)agent.GetUptime(now).TotalSeconds;
@@ -195,7 +197,7 @@ internal static class FilterFiles
         };
     }
 
-    /// <param name="silence">The time since the source last answered; null when it never did.</param>
+    /// <param name="silence">The time since the stake source last responded; null if it never has.</param>
     private static JsonObject Stake(long seconds, TimeSpan? silence, bool hasNode) =>
         new()
         {

@@ -52,8 +52,8 @@ internal static class SysFiles
 
     /// <summary>
     /// Simulates mlx5 resetting the XPS masks whenever the queue count changes (mlx5e_set_default_xps_cpumasks). Talos applies channels and
-    /// /sys settings in no fixed order, so the driver may overwrite the masks; here it always does. On a single-queue NIC, reading the mask
-    /// fails, and Talos returns no bytes and no error (pkg/chunker/stream).
+    /// /sys settings in no fixed order, so the driver may overwrite the configured masks. The simulation always overwrites them. On a
+    /// single-queue NIC, reading the mask fails, and Talos returns no bytes and no error (pkg/chunker/stream).
     /// </summary>
     private static void OverwriteXps(RehearsedNode node, LinkHardware link, IDictionary<string, string> files)
     {

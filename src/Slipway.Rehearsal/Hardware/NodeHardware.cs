@@ -189,7 +189,7 @@ internal sealed record HostedLink(string Name)
     /// <summary>The addresses, with their prefix length.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
-    /// <summary>The destination of a default route may be empty.</summary>
+    /// <summary>The routes on this link. An empty destination means the default route.</summary>
     public IReadOnlyList<(string Destination, string? Gateway)> Routes { get; init; } = [];
 
     /// <summary>True if the addresses and routes come from DHCP; false if they come from the platform or the config.</summary>

@@ -94,15 +94,15 @@ public sealed class KubernetesApi : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// The kubelet comes up: the Node appears, NotReady until a CNI runs on it. Registering again updates labels and taints.
-    /// </summary>
+    /// <summary>Registers a kubelet. Its Node is NotReady until a CNI runs on it. Registering again updates labels and taints.</summary>
     public void RegisterNode(RehearsedKubelet kubelet) => _controlPlane.Nodes.Register(kubelet);
 
     /// <summary>Marks a machine as off or rebooting. After 50 s without heartbeats, its Ready condition becomes Unknown.</summary>
     public void SetNodeDown(string name) => _controlPlane.Nodes.SetDown(name);
 
-    /// <summary>The machine has booted: a Node that had a CNI is Ready at once, and its pods start again.</summary>
+    /// <summary>
+    /// Marks a machine as booted and restarts its pods. Its Node is Ready immediately if its CNI config has survived the reboot.
+    /// </summary>
     public void SetNodeUp(string name) => _controlPlane.Nodes.SetUp(name);
 
     public async ValueTask DisposeAsync()

@@ -22,7 +22,7 @@ public sealed record KubernetesApiOptions
     /// <summary>The CA of client certificates, whose CN and O give the user and groups. All other clients get 401.</summary>
     public required X509Certificate2 ClientCa { get; init; }
 
-    /// <summary>The clock of nodes, pods, controllers and timestamps: may run faster than the clients' own.</summary>
+    /// <summary>The clock for nodes, pods, controllers and timestamps. It may run faster than the clients' clocks.</summary>
     public required TimeProvider Time { get; init; }
 
     /// <summary>The initial version for /version, and the default for kubelets.</summary>
@@ -30,10 +30,10 @@ public sealed record KubernetesApiOptions
 
     public required KubernetesStore Store { get; init; }
 
-    /// <summary>IPv4; each node gets a /24 of it.</summary>
+    /// <summary>The IPv4 pod range, from which each node gets a /24.</summary>
     public IPNetwork PodCidr { get; init; } = IPNetwork.Parse("10.244.0.0/16");
 
-    /// <summary>IPv4; .1 is the <c>kubernetes</c> Service, .10 the DNS.</summary>
+    /// <summary>The IPv4 service range. Address .1 belongs to the <c>kubernetes</c> Service, and .10 to DNS.</summary>
     public IPNetwork ServiceCidr { get; init; } = IPNetwork.Parse("10.96.0.0/12");
 
     /// <summary>The API server's PodSecurity defaults. A namespace's labels override them.</summary>

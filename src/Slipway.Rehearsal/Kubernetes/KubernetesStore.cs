@@ -166,7 +166,7 @@ public sealed partial class KubernetesStore
         }
     }
 
-    /// <summary>Compacts: a watch from an earlier revision is answered 410 Gone from now on.</summary>
+    /// <summary>Compacts the history, so that a watch from an earlier revision gets 410 Gone.</summary>
     internal void ForgetHistory()
     {
         lock (Gate)

@@ -28,7 +28,10 @@ public sealed record RehearsedKubelet
     /// <summary>Talos' <c>machine.nodeTaints</c>: key to <c>value:Effect</c> or <c>Effect</c>.</summary>
     public IReadOnlyDictionary<string, string> Taints { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>True from Talos 1.14 on. Otherwise a worker has its <see cref="Taints"/> only when an administrator sets them.</summary>
+    /// <summary>
+    /// True if the kubelet registers its Node with <see cref="Taints"/>, as it does from Talos 1.14. Otherwise, an administrator must set a
+    /// worker's taints.
+    /// </summary>
     public bool RegistersWithTaints { get; init; } = true;
 
     /// <summary>True for the first registration since the machine was installed.</summary>

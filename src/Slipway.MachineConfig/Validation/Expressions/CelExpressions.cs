@@ -5,7 +5,7 @@ internal static class CelExpressions
 {
     private const int LongestText = 4096;
 
-    /// <summary>Reports an expression that Talos' own type check refuses. An empty one passes.</summary>
+    /// <summary>Reports an expression that Talos' type check would reject. Empty and overlong expressions are not checked.</summary>
     public static void Check(ConfigValue value, ExpressionScope scope)
     {
         if (value.Text.Length is 0 or > LongestText)

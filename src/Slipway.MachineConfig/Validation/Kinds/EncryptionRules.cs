@@ -9,7 +9,7 @@ internal static class EncryptionRules
 
     public static void Check(ConfigValue encryption)
     {
-        // A provider or a key requests encryption. With neither, encryption is off and the other fields are ignored.
+        // Encryption is enabled by setting a provider or a key. With neither, the other fields are ignored.
         if (encryption["provider"].IsEmpty && encryption["keys"].HasNothing)
         {
             return;

@@ -8,10 +8,13 @@ internal static class KubernetesNetworkRules
     /// <summary>A range with fewer host bits is too small to be usable.</summary>
     private const int MinHostBits = 4;
 
-    /// <summary>kube-apiserver keeps a bitmap of service addresses.</summary>
+    /// <summary>The maximum host bits of a service range, because kube-apiserver tracks service addresses in a bitmap.</summary>
     private const int MaxServiceBits = 20;
 
-    /// <summary>kube-controller-manager divides the pods' range into no more than 2^16 parts.</summary>
+    /// <summary>
+    /// The maximum difference between the prefix lengths of the pod range and a node's range. kube-controller-manager creates at most 2^16
+    /// node ranges.
+    /// </summary>
     private const int MaxNodeBits = 16;
 
     public static void Check(ConfigValue network)

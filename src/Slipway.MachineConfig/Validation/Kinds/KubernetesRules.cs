@@ -109,8 +109,8 @@ internal static class KubernetesRules
         }
         else if (!release.Supports(version) && image.IsRendered && VersionTable.Known.Kubernetes.IsNewer(version))
         {
-            // Only warn, because every command renders the configs and an error would also block read-only and rescue commands. A run still
-            // rejects this version.
+            // Only warn, because every command renders the configs and an error would also block read-only and rescue commands. Commands
+            // that change the cluster still reject this version.
             image.Warning(release.DescribeMisfit(version), $"Kubernetes {release.KubernetesRange}");
         }
         else if (!release.Supports(version))

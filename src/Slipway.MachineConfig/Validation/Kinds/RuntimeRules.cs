@@ -113,7 +113,7 @@ internal static class RuntimeRules
         ValueChecks.NotNegative(oom["sampleInterval"]);
     }
 
-    /// <summary>Settings below /proc/sys or /sys.</summary>
+    /// <summary>Validates a SysctlConfig or SysfsConfig document: every setting must have a name.</summary>
     public static void Parameters(ConfigValue document)
     {
         foreach (var (_, value) in document["params"].Entries.Where(entry => entry.Key.Length == 0))

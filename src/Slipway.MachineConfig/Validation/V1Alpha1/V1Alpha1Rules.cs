@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
-/// <summary>Talos' rules for the document without a kind: pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
+/// <summary>Validates the v1alpha1 document, following pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
 internal static class V1Alpha1Rules
 {
     /// <summary>The valid machine types. "init" and "join" are legacy names, and an empty type means a worker.</summary>

@@ -2,14 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>Prevents simulated programs from accepting a command line that the real program might reject.</summary>
+/// <summary>
+/// Checks command lines against checked-commands.txt, so that simulated programs accept only what the real programs are known to accept.
+/// </summary>
 internal static class CheckedCommands
 {
     private const string Table = "checked-commands.txt";
 
     private static readonly Regex s_lines = ReadTable();
 
-    /// <returns>Null if the command line matches an entry of the table.</returns>
+    /// <returns>An error response, or null if the command line matches an entry of the table.</returns>
     public static CommandAnswer? FindRefusal(IReadOnlyList<string> words)
     {
         var line = string.Join(' ', words.Select((word, index) => IsScript(index) ? "SCRIPT" : word));

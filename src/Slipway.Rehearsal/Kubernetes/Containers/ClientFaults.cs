@@ -21,7 +21,10 @@ internal enum ClientFaults
     /// <summary>The client casts no votes.</summary>
     Mute = 16,
 
-    /// <summary>The client's replay stalls until it releases the identity. It keeps voting.</summary>
+    /// <summary>
+    /// The client is missing a block that its identity produced, so its replay stalls until it gives up the staked identity. It keeps
+    /// voting.
+    /// </summary>
     LacksOwnBlock = 32,
 
     WrongKey = 64,
@@ -31,12 +34,12 @@ internal enum ClientFaults
     /// <summary>set-identity reports success but changes nothing.</summary>
     IgnoresCalls = 256,
 
-    /// <summary>The vote history keeps changing after the client has released the identity.</summary>
+    /// <summary>The vote history keeps changing after the client has given up the staked identity.</summary>
     KeepsVoting = 512,
 
     /// <summary>The client has no unstaked key and cannot generate one.</summary>
     NoKeygen = 1024,
 
-    /// <summary>An earlier step hangs while holding the lock on the ledger folder.</summary>
+    /// <summary>An earlier step of an identity switch hangs while holding the lock on the ledger folder.</summary>
     Locked = 2048,
 }

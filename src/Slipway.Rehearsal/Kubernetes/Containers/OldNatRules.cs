@@ -10,8 +10,8 @@ internal sealed record OldNatRules(string Iptables, IReadOnlyList<string> Tables
     public static OldNatRules None { get; } = new("", []);
 
     /// <summary>
-    /// Talos runs kube-proxy in nftables mode from Kubernetes 1.31 on (controllers/k8s/control_plane.go), and flannel from Talos 1.14 on
-    /// (k8stemplates/flannel.go). An older kube-proxy is not simulated.
+    /// Returns the rules on a node. Talos runs kube-proxy in nftables mode from Kubernetes 1.31 (controllers/k8s/control_plane.go), and
+    /// flannel from Talos 1.14 (k8stemplates/flannel.go). An older kube-proxy is not simulated.
     /// </summary>
     public static OldNatRules Find(RehearsedNode node)
     {

@@ -51,7 +51,10 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
         return HasRpcAt(node.Text("metadata", "name")!, target) ? "answered" : "refused";
     }
 
-    /// <summary>Every node answers a NodePort that has a ready backend. Host policies do not apply (cilium/cilium#12781).</summary>
+    /// <summary>
+    /// Simulates a SYN to a NodePort. Every node responds if the Service has a ready backend; host policies do not apply
+    /// (cilium/cilium#12781).
+    /// </summary>
     public string SendSyn(IPEndPoint target)
     {
         if (!All(BuiltInResources.Nodes).Any(node => Addresses(node).Contains($"{target.Address}")))
@@ -173,7 +176,7 @@ internal sealed record EvaluatedConnection(DateTimeOffset Time, string Source, s
 
     public bool IsEgress { get; init; }
 
-    /// <summary>The destination's reserved identity, as that agent sees it; null for a pod.</summary>
+    /// <summary>The destination's reserved Cilium identity, as seen by the agent that gave the verdict; null for a pod.</summary>
     public string? Entity { get; init; } = "host";
 
     public int SourcePort { get; init; } = 40_000;

@@ -10,16 +10,17 @@ using Slipway.Core.Validators;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Simulates the identity handling of voting validators: the ledger disks with their holder record and vote history, the scripts in their
-/// pods, and the cluster's last vote. Like the real client, it rejects neither a second holder nor a stale vote history. Not thread-safe.
+/// Simulates how voting validators handle the staked identity: the scripts in their pods, the cluster's last vote, and each ledger disk's
+/// vote history and holder record. The holder is the node that runs with the staked identity. Like the real client, the simulation accepts
+/// a second holder and a stale vote history. Not thread-safe.
 /// </summary>
 /// <param name="harm">Called for anything that would get an identity banned, or make its client panic or stall.</param>
 internal sealed class SimulatedIdentities(Action<string> harm)
 {
-    /// <summary>A validator's votes can be ahead by up to the rest of the leader's four slots.</summary>
+    /// <summary>How far a validator's votes can be ahead of the current slot: the remaining three of a leader's four slots.</summary>
     private const int VotesAhead = 3;
 
-    /// <summary>A client panics when it takes the identity this close to a leader slot.</summary>
+    /// <summary>A client panics if it takes the staked identity within this many slots before a leader slot.</summary>
     private const int PanicSlots = 2;
 
     private static readonly string s_otherKey = DeriveKey("another key");
@@ -57,7 +58,9 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         starting.ForEach(Start);
     }
 
-    /// <summary>True if the node's container is waiting for a term and has not started its client.</summary>
+    /// <summary>
+    /// True if the node's container has not started its client, because its ConfigMap has no term (the counter of identity switches) yet.
+    /// </summary>
     public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
 
     /// <summary>Derives a valid public key from any text.</summary>
@@ -70,10 +73,10 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <returns>Null if no validator has voted with the account yet.</returns>
     public long? FindLastVote(string voteAccount) => _lastVotes.TryGetValue(voteAccount, out var slot) ? slot : null;
 
-    /// <returns>Null where there is no record.</returns>
+    /// <returns>The holder record, or null if the ledger disk has none.</returns>
     public string? ReadRecord(string key) => _ledgers.GetValueOrDefault(key)?.Record;
 
-    /// <summary>Changes a record as empty.sh does.</summary>
+    /// <summary>Updates a holder record as empty.sh does when it deletes a validator's data.</summary>
     public void Empty(string key)
     {
         if (!_ledgers.TryGetValue(key, out var ledger))
@@ -108,7 +111,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
     }
 
-    /// <summary>Removes faults. A hung set-identity call now takes effect, although its caller has gone.</summary>
+    /// <summary>Removes faults. A hung set-identity call then takes effect, although its caller has already timed out.</summary>
     public void Cure(string node, ClientFaults faults)
     {
         if (_running.TryGetValue(node, out var client))
@@ -125,7 +128,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <returns>The slot at which the node's replay has stalled; null while it advances.</returns>
     public long? FindStandingSlot(string node) => IsHolder(node) && Has(node, ClientFaults.LacksOwnBlock) ? _running[node].StandsAt : null;
 
-    /// <summary>Does what <see cref="HolderScripts.Step"/> does.</summary>
+    /// <summary>Simulates <see cref="HolderScripts.Step"/>, which runs one step of an identity switch in a validator's pod.</summary>
     /// <param name="words">The script's arguments.</param>
     /// <param name="identity">The identity that the client reports; null while its RPC does not respond.</param>
     /// <param name="secretKey">The public key in the validator's Secret; null for the key that each step expects.</param>
@@ -311,7 +314,10 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         public long[] ParseWindow() => [.. words.Skip(7).Select(word => long.Parse(word, CultureInfo.InvariantCulture))];
     }
 
-    /// <summary>One run of a step that changes a record. Each stage returns null to continue, or the result that ends the step.</summary>
+    /// <summary>
+    /// One run of an identity switch step that changes the holder record. Each stage returns null to continue, or the result that ends the
+    /// step.
+    /// </summary>
     private sealed class StepScript(
         SimulatedIdentities cluster,
         Client client,
@@ -456,7 +462,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 }
 
 /// <param name="Run">Changes whenever the container starts again.</param>
-/// <param name="Term">The term in the ConfigMap that the pod mounts.</param>
+/// <param name="Term">The counter of identity switches, from the ConfigMap that the pod mounts; 0 if it has none.</param>
 internal sealed record VotingContainer(string Node, string Run, string VoteAccount, bool ObeysRecord, long Term)
 {
     /// <param name="findMap">Gives the ConfigMap of this name in the pod's namespace, or null.</param>

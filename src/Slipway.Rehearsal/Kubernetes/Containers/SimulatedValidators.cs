@@ -7,9 +7,10 @@ using Slipway.Rehearsal.Kubernetes.Json;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Simulates the RPC of validators on the host network, enough to query leader slots and catch-up progress. A validator runs where a pod or
-/// an injected fault says so. It leads every five minutes for the first half hour, and lags for ten minutes after a restart. Like the real
-/// client, it starts without an RPC, then has no shreds, and then briefly reports healthy with old shreds.
+/// Simulates the RPC of validators on the host network, enough to query leader slots and catch-up progress. A node has a validator if it
+/// runs a validator pod or an injected fault adds one. The validator leads every five minutes for the first half hour, and lags for ten
+/// minutes after a restart. Like the real client, it starts without an RPC, then has no shreds, and then briefly reports healthy with old
+/// shreds.
 /// </summary>
 /// <param name="boots">Returns a value that changes whenever a node's validator restarts; null if validators never restart.</param>
 /// <param name="keys">Returns the keys from a node's pod. Without a result, keys are derived from the node's name.</param>
@@ -34,7 +35,7 @@ internal sealed class SimulatedValidators(
     /// <summary>The number of slots by which the finalized block trails the newest block.</summary>
     private const long FinalAfter = 32;
 
-    /// <summary>Under Alpenglow a vote shows in the vote account 2 to 8 slots late.</summary>
+    /// <summary>The slots until a vote appears in the vote account. Under Alpenglow, this takes 2 to 8 slots.</summary>
     private const long VoteLag = 4;
 
     /// <summary>Agave reports healthy within this many slots of the cluster (DELINQUENT_VALIDATOR_SLOT_DISTANCE).</summary>
@@ -73,7 +74,7 @@ internal sealed class SimulatedValidators(
 
     public bool IsStarting(string node) => SecondsSinceRestart(node) < Replayed;
 
-    /// <summary>A client that has started on a halted chain gets no shreds.</summary>
+    /// <summary>True if the node's client started while the chain was halted. Such a client receives no shreds.</summary>
     public bool StartedDuringHalt(string node) => SecondsSinceRestart(node) <= (time.GetUtcNow() - FindHalt())?.TotalSeconds;
 
     /// <summary>
@@ -198,7 +199,8 @@ internal sealed class SimulatedValidators(
             return new(slot, seconds < Replayed ? 0 : newest);
         }
 
-        // Repair has brought the shreds of a few more slots, and the replay stops at the last of them.
+        // Before it receives the newest shreds, the client has repaired only a few more slots, and its replay stops at the last repaired
+        // slot.
         var repaired = SlotAt(_restarts[node].Since!.Value.AddSeconds(Replayed)) + EpochBegin - (long)BehindAfterReboot + RepairedSlots;
         return new(Math.Min(slot, repaired), repaired);
     }
@@ -302,7 +304,8 @@ internal sealed class SimulatedValidators(
     }
 
     /// <summary>
-    /// Lists the vote accounts. A lagging validator sees votes only up to its own slot, so its own vote looks as recent as the others.
+    /// Lists the vote accounts. A lagging validator sees votes only up to the slot that it has replayed, so its vote looks as recent as
+    /// those of other validators.
     /// </summary>
     private JsonObject VoteAccounts(SimulatedValidatorState own, long behind) =>
         new()
@@ -371,7 +374,10 @@ internal sealed record SimulatedValidatorState(string Identity, string Staked, s
     /// <summary>The slot of the last vote; null for a vote account that votes continuously.</summary>
     public long? LastVote { get; init; }
 
-    /// <summary>The slot at which replay has stalled, because the validator lacks the next block, which is its own.</summary>
+    /// <summary>
+    /// The slot at which replay has stalled because the validator is missing the next block, which its identity produced; null while replay
+    /// advances.
+    /// </summary>
     public long? StandsAt { get; init; }
 
     public bool IsFrozen { get; init; }

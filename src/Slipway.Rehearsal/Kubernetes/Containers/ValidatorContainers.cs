@@ -8,7 +8,7 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>The validators that pods run, with the keys of their Secrets.</summary>
+/// <summary>Simulates the validator containers in pods. Each validator gets its keys from its pod's Secret.</summary>
 internal sealed class ValidatorContainers
 {
     private readonly KubernetesStore _store;
@@ -19,7 +19,10 @@ internal sealed class ValidatorContainers
 
     private readonly Func<string, CpuManager?> _cpus;
 
-    /// <summary>Also serves as the lock. The simulator allows two holders, because 'slipway status' must be able to detect them.</summary>
+    /// <summary>
+    /// The identity simulation, which also serves as the lock. It allows two nodes to run with the same staked identity, because 'slipway
+    /// status' must be able to detect that.
+    /// </summary>
     private readonly SimulatedIdentities _identities;
 
     /// <summary>The faults already injected. Each hits a node only once, so that recovery can be rehearsed.</summary>
@@ -54,7 +57,9 @@ internal sealed class ValidatorContainers
     /// <summary>True if a validator runs on the node, from a pod or an injected fault.</summary>
     public bool Listens(string node) => _has(Misconfiguration.ValidatorLeads, node) || Answers(node);
 
-    /// <returns>The holder record; null if the path refers to any other file.</returns>
+    /// <returns>
+    /// The holder record, which says whether the node starts with the staked identity; null if the path refers to any other file.
+    /// </returns>
     public static string? ReadRecord(SimulatedIdentities? identities, string path)
     {
         if (identities is null || path.Split($"/{HolderScripts.RecordFile}") is not [_, var key])
@@ -179,7 +184,8 @@ internal sealed class ValidatorContainers
 
         var keys = SimulatedValidatorState.From(file);
 
-        // A validator in the spec without a vote account has none. A validator outside the spec may give its vote account as a file.
+        // Fallback for a pod without a --vote-account public key. A validator from the spec then does not vote, so it reports an unrelated
+        // vote account. Any other validator may pass its vote account as a file, so it keeps the derived account.
         var withoutAccount = pod.Text("metadata", "labels", ValidatorManifest.PairLabel) is null
             ? keys
             : SimulatedValidatorState.From("a stranger") with

@@ -70,7 +70,7 @@ internal sealed class BootstrapController : IController
             Ensure(BuiltInResources.Pods, System, name, BootstrapObjects.StaticPod(component, node, _options.Version.ToString()));
         }
 
-        // Create these only once, because the config may have disabled them since.
+        // Create these only at the first bootstrap, because the config may have disabled them since.
         if (_objects.Find(BuiltInResources.ServiceAccounts, System, "coredns") is null)
         {
             foreach (var name in _options.NetworkDaemonSets)

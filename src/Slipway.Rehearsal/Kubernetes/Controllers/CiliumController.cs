@@ -46,7 +46,7 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
     private bool OperatorRuns() =>
         objects.Store.List(BuiltInResources.Deployments).Items.Any(item => item.Name == Operator && IsAvailable(item));
 
-    // The replicas elect a leader, so one is enough, even if the Deployment does not count as available.
+    // One available replica is enough, because the replicas elect a leader. The Deployment itself need not be Available.
     private static bool IsAvailable(StoredObject deployment) =>
         !deployment.IsDeleting && deployment.Json.Number("status", "availableReplicas") > 0;
 

@@ -8,7 +8,7 @@ internal static class Conditions
 {
     public static bool IsTrue(JsonNode? item, string type) => Find(item.At("status"), type).Text("status") == "True";
 
-    /// <summary>Null for a condition that is not true.</summary>
+    /// <summary>Returns when the condition became true; null if it is not true.</summary>
     public static DateTimeOffset? TrueSince(JsonNode? item, string type) =>
         IsTrue(item, type)
         && DateTimeOffset.TryParse(Find(item.At("status"), type).Text("lastTransitionTime"), CultureInfo.InvariantCulture, out var since)

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>All controllers and kubelets on one queue.</summary>
+/// <summary>Runs all simulated controllers and kubelets on one work queue.</summary>
 internal sealed class ControlPlane : IDisposable
 {
     private readonly KubernetesStore _store;
@@ -75,7 +75,7 @@ internal interface IController
     /// <summary>Queues work for a change. It is called under the store's lock, so it must do nothing else.</summary>
     void Observe(StoreEvent change);
 
-    /// <summary>Called by one thread at a time, at the due time.</summary>
+    /// <summary>Reconciles one queued key when it is due. Calls never overlap.</summary>
     void Reconcile(string key);
 }
 

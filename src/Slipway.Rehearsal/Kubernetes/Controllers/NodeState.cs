@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>One kubelet as the rehearsal runs it; it reports the Node object to the API.</summary>
+/// <summary>The state of one simulated kubelet, from which its Node object is built.</summary>
 internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
 {
     public RehearsedKubelet Kubelet { get; set; } = kubelet;
@@ -18,7 +18,10 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>The boot count. Pods that started in an earlier boot must start again.</summary>
     public int Boot { get; set; } = 1;
 
-    /// <summary>A CNI configuration has been written. It outlives the agent's pod, and up to Talos 1.13 a reboot, but not a wipe.</summary>
+    /// <summary>
+    /// True once a CNI config has been written. The config survives deletion of the agent's pod, but not a wipe. Up to Talos 1.13, it also
+    /// survives a reboot.
+    /// </summary>
     public bool HasNetwork { get; set; }
 
     /// <summary>The machine's boot in which the kubelet last started.</summary>

@@ -42,7 +42,7 @@ internal sealed class PodController(
             {
                 _runs.TryRemove(change.Object.Uid, out _);
 
-                // Its requests or its anti-affinity may have kept a pending pod off the node.
+                // Retry the pending pods, because the deleted pod's requests or anti-affinity may have kept them off its node.
                 queue.AddAll(this, index.On("").Select(pod => $"{pod.Namespace}/{pod.Name}"));
             }
             else

@@ -13,7 +13,7 @@ internal static class TalosNodeUpdate
     private const string OwnedTaints = "talos.dev/owned-taints";
     private const string ControlPlane = "node-role.kubernetes.io/control-plane";
 
-    /// <returns>The Node as Talos wants it.</returns>
+    /// <returns>A copy of the Node with the machine config's labels and taints applied.</returns>
     public static JsonObject Create(JsonObject live, RehearsedKubelet kubelet)
     {
         var node = live.Clone();

@@ -107,7 +107,7 @@ internal sealed class StatefulSetController(ObjectAccess objects, WorkQueue queu
     }
 }
 
-/// <summary>Jobs run their pods, which all succeed.</summary>
+/// <summary>Creates the pods of Jobs and tracks their completion. Simulated Job pods always succeed.</summary>
 internal sealed class JobController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods, TimeProvider time) : IController
 {
     public void Observe(StoreEvent change) => queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.Jobs));

@@ -97,7 +97,9 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
         return null;
     }
 
-    /// <summary>Sets the status that kubectl describe shows for a ReplicaSet without pods.</summary>
+    /// <summary>
+    /// Sets the ReplicaFailure condition of a ReplicaSet whose pod was rejected, or clears its conditions if there was no rejection.
+    /// </summary>
     public void ReportStatus(JsonObject status, string? refusal)
     {
         if (refusal is null)
@@ -142,7 +144,10 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
             ? $"{item.Namespace}/{found.Text("name")}"
             : null;
 
-    /// <summary>An <c>intOrString</c> of a rolling update: <c>2</c> or <c>25%</c> of <paramref name="total"/>.</summary>
+    /// <summary>
+    /// Resolves an <c>intOrString</c> value to a pod count: a number such as <c>2</c>, or a percentage of <paramref name="total"/> such as
+    /// <c>25%</c>.
+    /// </summary>
     public static int Share(JsonNode? value, int total, bool roundUp)
     {
         if (value.Text() is not { } text)

@@ -6,7 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>
-/// Users by client certificate: CN is the name, each O a group (Kubernetes docs: "Authenticating", X509 client certificates).
+/// Authenticates users by client certificate: CN is the user name, and each O is a group (Kubernetes docs: "Authenticating", X509 client
+/// certificates).
 /// </summary>
 internal sealed class ClientCertificates(X509Certificate2 ca)
 {

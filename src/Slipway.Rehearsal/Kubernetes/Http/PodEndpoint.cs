@@ -62,7 +62,10 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
         await Answer.TextAsync(request.Http, 200, string.Concat(wanted.Select(line => $"{time}{line}\n")));
     }
 
-    /// <summary>Names are <c>pod</c>, <c>pod:port</c> or <c>scheme:pod:port</c> (Kubernetes: net.SplitSchemeNamePort).</summary>
+    /// <summary>
+    /// Proxies a request to a pod's port. The name in the path is <c>pod</c>, <c>pod:port</c> or <c>scheme:pod:port</c> (Kubernetes:
+    /// net.SplitSchemeNamePort).
+    /// </summary>
     private async Task ProxyAsync(ResourceRequest request)
     {
         var parts = request.Name.Split(':');

@@ -62,7 +62,7 @@ internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, stri
             Warn = text => Http.Response.Headers.Append("Warning", $"299 - \"{text.Replace("\"", "\\\"", StringComparison.Ordinal)}\""),
         };
 
-    /// <summary>The path's segments as a resource of <paramref name="registry"/>; null when there is no such resource.</summary>
+    /// <summary>Parses the request path against the resources in <paramref name="registry"/>; null if there is no such resource.</summary>
     public static ResourceRequest? Parse(HttpContext http, ResourceRegistry registry)
     {
         var parts = http.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries);

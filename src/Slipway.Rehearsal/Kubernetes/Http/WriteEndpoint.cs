@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 /// <summary>Handles create, update, patch, delete and deletecollection requests, and the subresources that write.</summary>
 internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {
-    // etcd's own limit on a request is 1.5 MiB; the API server reads 3 MiB.
+    // The API server's 3 MiB limit on a request body. etcd itself accepts only 1.5 MiB.
     private const int LargestBody = 3 * 1024 * 1024;
 
     public async Task CreateAsync(ResourceRequest request)

@@ -9,7 +9,8 @@ internal static class JsonAccess
 {
     public static readonly JsonSerializerOptions Output = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
 
-    // Schemas in CRDs nest deeper than the default of 64. A duplicate key would surface much later, as an exception of JsonObject.
+    // CRD schemas nest deeper than the default limit of 64. Duplicate keys are rejected here, because JsonObject would otherwise throw much
+    // later.
     private static readonly JsonDocumentOptions s_input = new() { MaxDepth = 256, AllowDuplicateProperties = false };
 
     /// <exception cref="JsonException">Not JSON, too deep, or with a duplicate key.</exception>

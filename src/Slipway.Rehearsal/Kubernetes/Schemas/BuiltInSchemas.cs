@@ -21,7 +21,7 @@ internal static class BuiltInSchemas
         }
     }
 
-    /// <summary>metadata is the same in every kind, those of CRDs included.</summary>
+    /// <summary>The schema of the metadata field, which is the same for every kind, including custom resources.</summary>
     public static SchemaNode Metadata => ForKind("ObjectMeta");
 
     private static SchemaNode Named(string name)

@@ -33,7 +33,9 @@ internal sealed class SchemaNode
 
     public SchemaNode? Items { get; init; }
 
-    /// <summary>Fields that identify an element: the list is a map to server-side apply. Empty for an atomic list.</summary>
+    /// <summary>
+    /// The fields that identify a list element, which make server-side apply treat the list as a map. Empty for an atomic list.
+    /// </summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
     /// <summary>The key that strategic merge patch uses for this list. It may be set even if apply treats the list as atomic.</summary>

@@ -146,7 +146,7 @@ internal static class PodSecurityChecks
             ? $"runAsUser=0 ({setters} must not set runAsUser=0)"
             : null;
 
-    /// <summary>Probes and handlers that kubelet would send to another host.</summary>
+    /// <summary>Reports probes and lifecycle handlers that set a host, which makes the kubelet send requests to that host.</summary>
     private static string? HostHandlers(List<JsonObject> containers)
     {
         var users = containers.Where(container => HostsOf(container).Any()).ToList();

@@ -5,7 +5,8 @@ namespace Slipway.Rehearsal.Kubernetes.Storage;
 /// <summary>The objects of one kind in the order etcd would list them, with the recent changes that a watch can still start from.</summary>
 internal sealed class ObjectCollection
 {
-    // Enough for a client to reconnect in the middle of a 500-node start; small enough that "410 Gone" is reachable in a test.
+    // The number of changes kept for watches. It is enough for a client to reconnect while 500 nodes start, and small enough for a test to
+    // trigger "410 Gone".
     private const int HistoryLimit = 8192;
 
     private static readonly Comparer<(string Namespace, string Name)> s_byText = Comparer<(string Namespace, string Name)>.Create(

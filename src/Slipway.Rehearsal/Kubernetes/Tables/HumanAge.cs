@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Rehearsal.Kubernetes.Tables;
 
-/// <summary>Ages as kubectl shows them: two units while the first is small, then one.</summary>
+/// <summary>
+/// Formats an age as kubectl does, such as <c>5m30s</c> or <c>45m</c>. The smaller unit is dropped as the larger one grows.
+/// </summary>
 internal static class HumanAge
 {
     public static string Format(string? timestamp, DateTimeOffset now)

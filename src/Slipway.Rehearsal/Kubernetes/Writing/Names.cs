@@ -22,7 +22,9 @@ internal static partial class Names
         return string.Concat(hash.Take(10).Select(value => Alphabet[value % Alphabet.Length]));
     }
 
-    /// <summary>RBAC names are path segments (<c>system:masters</c> is one); everything else is a DNS subdomain.</summary>
+    /// <summary>
+    /// Checks an object's name. RBAC names such as <c>system:masters</c> may be any path segment; other names must be DNS subdomains.
+    /// </summary>
     public static bool IsValid(ResourceType type, string name) =>
         type.Group == "rbac.authorization.k8s.io"
             ? !name.Contains('/', StringComparison.Ordinal)

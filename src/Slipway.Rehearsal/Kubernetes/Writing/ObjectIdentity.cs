@@ -9,7 +9,8 @@ namespace Slipway.Rehearsal.Kubernetes.Writing;
 internal static class ObjectIdentity
 {
     /// <summary>
-    /// Checks that the body is the object that the path names and returns its name, made up from generateName if need be.
+    /// Checks that the body matches the kind, namespace and name in the request path. Returns the name, generated from generateName if
+    /// necessary.
     /// </summary>
     public static string Identify(ResourceType type, string ns, string name, JsonObject body)
     {

@@ -19,7 +19,7 @@ internal sealed record WriteOptions
     public Action<string> Warn { get; init; } = _ => { };
 }
 
-/// <summary>Handling of unknown fields: dropped in silence, dropped with a Warning header, or 400.</summary>
+/// <summary>How unknown fields are handled: dropped silently, dropped with a Warning header, or rejected with 400.</summary>
 internal enum FieldValidation
 {
     Ignore,

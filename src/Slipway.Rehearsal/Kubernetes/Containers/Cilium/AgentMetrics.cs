@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
-/// <summary>Some of the metrics of an agent; a rehearsed node forwards 1,000 packets a second.</summary>
+/// <summary>Simulates some of the Prometheus metrics of Cilium and Hubble. A rehearsed node forwards 1,000 packets per second.</summary>
 internal static class AgentMetrics
 {
     public static string Cilium(AgentView agent) =>

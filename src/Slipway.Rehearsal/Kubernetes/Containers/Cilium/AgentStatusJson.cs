@@ -26,7 +26,7 @@ internal static class AgentStatusJson
             ["cluster"] = new JsonObject
             {
                 ["self"] = $"{agent.ClusterName}/{agent.Node}",
-                // Left out by an agent without health checks.
+                // An agent omits this field when health checking is disabled.
                 ["ciliumHealth"] = agent.Config("enable-health-checking") == "false" ? null : new JsonObject { ["state"] = "Ok" },
             },
             ["kube-proxy-replacement"] = Services(agent),

@@ -15,7 +15,10 @@ internal sealed class AgentView
     /// <summary>The delay between an agent becoming ready and its policies taking effect, measured with real agents.</summary>
     private static readonly TimeSpan s_compiling = TimeSpan.FromSeconds(15);
 
-    /// <summary>An agent includes a new node in its next round of health probes, and shows the results a minute later.</summary>
+    /// <summary>
+    /// The time until a new node appears healthy. An agent includes the node in its next round of health probes, and shows the results a
+    /// minute later.
+    /// </summary>
     private static readonly TimeSpan s_probing = TimeSpan.FromMinutes(2);
 
     private readonly Func<Misconfiguration, string, bool> _has;
@@ -94,7 +97,7 @@ internal sealed class AgentView
 
     public bool IsInForce => TimeToForce == TimeSpan.Zero && !Has(Misconfiguration.PoliciesLate);
 
-    /// <summary>Whether the agent enforces its node's policies for a trial.</summary>
+    /// <summary>True while the agent temporarily enforces its node's policies as a trial, although the cluster is in audit mode.</summary>
     public bool IsTried { get; init; }
 
     /// <summary>Whether a command has set the agent to audit mode.</summary>

@@ -37,7 +37,10 @@ internal sealed class CiliumAgents(
 
     private readonly SimulatedConnections _connections = new(store, time, validators.Rpc);
 
-    /// <summary>The settings of each agent start. An agent keeps its initial settings, which are captured at its first response.</summary>
+    /// <summary>
+    /// The settings checksums for each start of an agent, captured at the first query. A running agent does not pick up later ConfigMap
+    /// changes.
+    /// </summary>
     private readonly ConcurrentDictionary<string, string> _settingsByStart = new();
 
     /// <summary>The audit mode of each agent start, which determines whether the agent drops packets.</summary>
@@ -144,7 +147,9 @@ internal sealed class CiliumAgents(
             _ => validators.Rpc.Run(agent.Node, words) ?? trials.Run(agent.Node, agent.Pod, words),
         };
 
-    /// <summary>Output of <c>sha256sum</c>. Cilium adds a setting of its own to those of the ConfigMap.</summary>
+    /// <summary>
+    /// Returns the <c>sha256sum</c> output for the agent's settings. Cilium adds config-sources to the settings from the ConfigMap.
+    /// </summary>
     private static string Checksums(AgentView agent) =>
         string.Concat(
             agent
@@ -153,7 +158,8 @@ internal sealed class CiliumAgents(
         );
 
     /// <summary>
-    /// Returns CoreDNS' response code for an external name. From Cilium 1.19, host policies apply to its queries to the node's resolver.
+    /// Returns CoreDNS' response code for an external name. From Cilium 1.19, host policies apply to the queries that CoreDNS forwards to
+    /// the node's resolver.
     /// </summary>
     private int LookUp(AgentView agent, string server)
     {
@@ -166,7 +172,9 @@ internal sealed class CiliumAgents(
     private CommandAnswer Flows(AgentView agent, Func<EvaluatedConnection, bool> filter) =>
         new(0, HubbleJson.Observe(agent, _connections.Judged, filter));
 
-    /// <summary>Output of <c>stat</c>. The agent creates the file with the first refused flow.</summary>
+    /// <summary>
+    /// Returns the <c>stat</c> output for the size of the flow log. The agent creates that file when policies first deny a flow.
+    /// </summary>
     private CommandAnswer MeasureLog(AgentView agent, string file) =>
         file == agent.Config(LogSetting)
         && HubbleJson.Observe(agent, _connections.Judged, attempt => !attempt.IsAllowed).Length is > 0 and var size

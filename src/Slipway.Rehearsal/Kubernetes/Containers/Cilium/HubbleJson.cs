@@ -48,7 +48,9 @@ internal static class HubbleJson
         );
     }
 
-    /// <summary>The flow log's last seconds, as Slipway's script prints them. It never grows large enough to be rotated.</summary>
+    /// <summary>
+    /// Returns the denied flows of the last seconds, as Slipway's script prints them from the flow log. The simulated log is never rotated.
+    /// </summary>
     public static string Log(AgentView agent, IEnumerable<EvaluatedConnection> attempts, long seconds) =>
         Observe(agent, attempts, attempt => !attempt.IsAllowed && attempt.Time >= agent.Now.AddSeconds(-seconds))
         + $$$"""{"flow_log":{"now":"{{{agent.Now.Timestamp()}}}","oldest":""}}"""

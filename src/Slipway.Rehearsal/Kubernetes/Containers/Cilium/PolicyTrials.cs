@@ -73,7 +73,7 @@ internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> chan
         {
             var trial = new Trial();
             trial.Timers.Add(clock.CreateTimer(_ => BeginToDrop(node, trial), null, s_compiling, Timeout.InfiniteTimeSpan));
-            // A caller may wait for the end in virtual time or, from another process, in real time.
+            // Set both a virtual and a real timer, because a caller in another process waits for the trial's end in real time.
             trial.Timers.Add(clock.CreatePassiveTimer(() => End(node, pod), length));
             trial.Timers.Add(TimeProvider.System.CreateTimer(_ => End(node, pod), null, length, Timeout.InfiniteTimeSpan));
             _pods[pod] = trial;
