@@ -6,8 +6,8 @@ namespace Slipway.Core.Etcd;
 public static class BootstrapPlanner
 {
     /// <summary>
-    /// Plans the bootstrap, unless etcd has or had a member. If a bootstrapped cluster lists no member, the run waits for one and never
-    /// creates a new cluster.
+    /// Plans the etcd bootstrap, unless etcd has or had a member. If etcd was bootstrapped before but lists no member, the run waits for a
+    /// member instead of creating a new cluster.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {

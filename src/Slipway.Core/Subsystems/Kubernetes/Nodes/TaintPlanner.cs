@@ -16,7 +16,7 @@ internal static class TaintPlanner
             ? []
             : [.. desired.ActiveWorkers.Select(node => Plan(desired, node, observed.Cluster.NodeFor(node))).OfType<PlannedAction>()];
 
-    /// <summary>Returns the taints in the node's desired machine config, including those that patches add.</summary>
+    /// <summary>Returns the non-transient taints in the node's desired machine config, including taints that patches add.</summary>
     public static IReadOnlyList<NodeTaint> FindWanted(DesiredState desired, NodeSpec node) =>
         Read(desired.Configs.GetValueOrDefault(node.Name));
 

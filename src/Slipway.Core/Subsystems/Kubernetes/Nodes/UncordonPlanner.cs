@@ -6,8 +6,8 @@ using Slipway.Core.Upgrades;
 namespace Slipway.Core.Draining;
 
 /// <summary>
-/// Plans to uncordon nodes that an interrupted run left cordoned. It skips a node that still has to reboot, which is uncordoned afterwards,
-/// and a node that lacks kernel arguments or extensions, whose cordon must keep pods away.
+/// Plans to uncordon nodes that an interrupted run left cordoned. A node that still has to reboot is skipped, and is uncordoned after the
+/// reboot. A node that lacks kernel arguments or extensions stays cordoned to keep pods away.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UncordonPlanner
@@ -35,7 +35,7 @@ public static class UncordonPlanner
             (PhaseIds.Upgrade, UpgradePlanner.BeforeConfig(desired, observed)),
             (PhaseIds.ControlPlanes, ConfigPlanner.ControlPlanes(desired, observed)),
             (PhaseIds.Workers, ConfigPlanner.Workers(desired, observed)),
-            // Each of these upgrades can be in either of two phases, so list both.
+            // An upgrade that follows the config change can belong to either of these two phases, so list it under both.
             (PhaseIds.UpgradeInstalled, UpgradePlanner.AfterConfig(desired, observed)),
             (PhaseIds.UpgradeWorkers, UpgradePlanner.AfterConfig(desired, observed)),
             (PhaseIds.OldRules, CniReplacement.PlanReboots(desired, observed)),

@@ -57,7 +57,7 @@ internal static class KubeletRefusals
             return step;
         }
 
-        // No control plane is upgraded while an etcd member is missing.
+        // No control plane is upgraded while an etcd member is missing, so the suggestion above is not enough.
         if (IsAheadOfApiServers(desired.Spec.Kubernetes, desired.Spec, observed))
         {
             var edit = new ManualStep.EditSpec(Node: null, "kubernetes.version", $"{running}");

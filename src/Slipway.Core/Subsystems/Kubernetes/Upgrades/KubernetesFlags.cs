@@ -32,8 +32,9 @@ internal static class KubernetesFlags
     }
 
     /// <summary>
-    /// Returns the live config with these components' existing flags and feature gates updated or removed as wanted; null if nothing
-    /// changes. New flags and path values are not applied, because they may need a file that is written later.
+    /// Updates or removes the existing flags and feature gates of these components to match the wanted config. Returns the changed live
+    /// config, or null if nothing changes. New flags and values that are paths are not applied, because they may need a file that is
+    /// written later.
     /// </summary>
     public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
     {

@@ -44,7 +44,7 @@ public static class KubernetesPlanner
             select action,
         ];
 
-    /// <summary>Lists the repair of a failing API server; empty if it already has the spec's settings.</summary>
+    /// <summary>Lists the changes that repair a failing API server; empty if it already has the spec's settings.</summary>
     internal static IReadOnlyList<KubernetesImageChange> ListRepairs(DesiredState desired, NodeSpec node, NodeObservation seen)
     {
         var part = KubernetesPart.ApiServer;

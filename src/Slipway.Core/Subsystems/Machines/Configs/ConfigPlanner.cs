@@ -101,8 +101,8 @@ public static class ConfigPlanner
     }
 
     /// <summary>
-    /// Returns the config that a change to <paramref name="wanted"/> starts from: the active config, or the saved config if only that one
-    /// differs. Null if unknown.
+    /// Returns the config to compare with <paramref name="wanted"/>: the node's active config if that differs from the wanted config, and
+    /// otherwise its saved config. Null if unknown.
     /// </summary>
     public static string? Start(NodeObservation seen, Sensitive wanted) =>
         seen.ActiveConfig is { } active && ConfigDiff.Between(active.Reveal(), wanted.Reveal()).Count > 0

@@ -4,7 +4,7 @@ using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Configs;
 
-/// <summary>Compares machine configs before and after a move of the endpoint.</summary>
+/// <summary>Compares machine configs before and after a change of the Kubernetes API endpoint.</summary>
 internal static class EndpointChanges
 {
     private static readonly string[] s_endpointPaths = ["v1alpha1.cluster.controlPlane.endpoint", "KubeClusterConfig.endpoint"];

@@ -42,8 +42,8 @@ public static class FirewallPlanner
         var candidates = Others(desired).Select(node => (Node: node, Peers: inScope));
         if (waiting.Count > 0)
         {
-            // Nodes in the scope normally get their rules with their configs, but those changes would wait for the nodes that the rules
-            // block.
+            // Nodes in the scope normally get their rules with their new configs. That would deadlock here: the config change waits for the
+            // joining nodes, which the old rules block.
             candidates = candidates.Concat(inScope.Except(waiting).Select(node => (node, waiting)));
         }
 

@@ -148,7 +148,8 @@ internal static class FirewallWarnings
     private static bool IsWorld(string entity) => entity is "all" or "world" or "world-ipv4" or "world-ipv6";
 
     /// <summary>
-    /// Lists the ports that a rule opens: all ports if it lists none, or port 0. Named ports are skipped, because a node has none.
+    /// Lists the ports that a rule opens. A rule without toPorts, or with port 0, opens all ports. Named ports are skipped, because a node
+    /// has none.
     /// </summary>
     private static List<(string Protocol, PortRange Range)> Ports(JsonObject rule) =>
         rule.ContainsKey("toPorts")

@@ -31,7 +31,8 @@ internal static class InstallImages
             return wanted;
         }
 
-        // If the config also uses the reference elsewhere, such as in a manifest, the plan lists the change of the installer instead.
+        // Replace the reference only if it occurs exactly once. If the config also uses it elsewhere, such as in a manifest, the wanted
+        // config is left unchanged and the plan shows an installer change.
         return wanted.Reveal().Split(image.Reference) is [var before, var after] ? new Sensitive(before + current + after) : wanted;
     }
 

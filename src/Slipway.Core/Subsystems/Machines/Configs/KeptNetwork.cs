@@ -4,9 +4,9 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Keeps a wiped machine reachable. A wipe deletes the config with its static addresses, bonds and VLANs, so they are first written to
-/// META; Talos refuses that write in maintenance mode. Once the machine has a config again, they are deleted from META, or Talos would add
-/// them to every later config.
+/// The network settings that keep a wiped machine reachable. A wipe deletes the config with its static addresses, bonds and VLANs, so they
+/// are written to Talos' META partition before the wipe; Talos refuses that write in maintenance mode. Once the machine has a config again,
+/// they are deleted from META, or Talos would add them to every later config.
 /// </summary>
 /// <param name="Key">The value to write to META before the wipe; null if none is needed.</param>
 /// <param name="Summary">The plan's description of the wiped machine's network; null if Talos' default DHCP is enough.</param>
@@ -14,8 +14,8 @@ namespace Slipway.Core.Configs;
 internal sealed record KeptNetwork(string? Key = null, string? Summary = null, string? Gap = null)
 {
     /// <summary>
-    /// The first line of Slipway's META values, by which any checkout recognizes them. Talos' dashboard drops comments, so a value edited
-    /// there counts as the operator's.
+    /// The first line of every META value that Slipway writes, so that a run from any state directory recognizes the value. Talos'
+    /// dashboard drops comments, so a value that was edited there counts as the operator's.
     /// </summary>
     private const string Mark = "# Written by Slipway before a wipe; 'slipway up' deletes it.";
 
@@ -57,7 +57,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         return ForOwnKey(needed, network, seen);
     }
 
-    /// <summary>Deletes Slipway's key on each node that has a config, or gets one in this run.</summary>
+    /// <summary>Plans to delete Slipway's META key on each node that has a config, or gets one in this run.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         [
             .. from node in desired.ActiveNodes
@@ -70,7 +70,9 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
 
     private static bool IsPlainDhcp(KeptLink link) => link is { Live.IsPhysical: true, Config: { Dhcp4: true, Addresses: [], Routes: [] } };
 
-    /// <summary>Checks whether a key that Slipway must not replace has an address for each needed link.</summary>
+    /// <summary>
+    /// Checks whether an existing META key, which Slipway did not write and must not replace, has an address for each needed link.
+    /// </summary>
     private static KeptNetwork ForForeignKey(List<KeptLink> needed, string key)
     {
         if (needed.TrueForAll(link => link.Config.Addresses.Any(own => key.Contains($"{own}", StringComparison.Ordinal))))
@@ -81,7 +83,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         return new(Gap: "META has another network in key 0x0a, which Slipway did not write and does not replace");
     }
 
-    /// <summary>Builds a key from the links that it can describe, and reports the other links as a gap.</summary>
+    /// <summary>Builds Slipway's META key from the links that the key format supports, and reports the other links as a gap.</summary>
     private static KeptNetwork ForOwnKey(List<KeptLink> needed, NodeNetwork network, NodeObservation seen)
     {
         var kept = needed.FindAll(link => NetworkKey.CanDescribe(link.Live, seen));
@@ -121,8 +123,9 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     }
 
     /// <summary>
-    /// Selects the links to keep: the link on which the node is reached, and those with a default route. Other addresses are released,
-    /// because another machine may get them while this one is blank. Behind a DNS name or NAT, all links are kept.
+    /// Selects the links to keep: the link on which the node is reached, and links with a default route. Other addresses are not kept,
+    /// because another machine may get them while this one is blank. If the node is reached by a DNS name or through NAT, all links are
+    /// kept.
     /// </summary>
     private static List<KeptLink> FindNeeded(NodeNetwork network, NodeSpec node, NodeObservation seen)
     {

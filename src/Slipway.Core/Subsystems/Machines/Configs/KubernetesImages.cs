@@ -113,7 +113,7 @@ internal sealed record KubernetesPart(string Name, string Kind, string Field)
 
     public static KubernetesPart Kubelet { get; } = new("kubelet", "KubeletConfig", "machine.kubelet");
 
-    /// <summary>Finds the part's own document, or else its field of v1alpha1. Talos refuses a config that has both.</summary>
+    /// <summary>Finds the component's document, or else its v1alpha1 field. Talos rejects a config that has both.</summary>
     public YamlMappingNode? FindSection(IReadOnlyList<ConfigDocument> documents) =>
         documents.FirstOrDefault(document => document.Kind == Kind)?.Root
         ?? documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root.FindPath(Field) as YamlMappingNode;

@@ -42,9 +42,9 @@ public static class NetworkFirst
     }
 
     /// <summary>
-    /// Adds the new kubelet and etcd subnets to the link change, unless the current subnets keep those services on their addresses. Both
-    /// choose a new address as soon as a link's address changes, and etcd announces it to its peers immediately (Talos:
-    /// internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go).
+    /// Adds the wanted kubelet and etcd subnets to the config with the new links, if the current subnets could let those services change
+    /// their addresses. Both choose a new address as soon as a link's address changes, and etcd announces it to its peers immediately
+    /// (Talos: internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go).
     /// </summary>
     private static string WithSubnets(string config, NodeNetwork live, NetworkSettings wanted)
     {
@@ -66,7 +66,8 @@ public static class NetworkFirst
             var etcd = Child(Child(legacy, "cluster"), "etcd");
             etcd.Put("subnet", null);
             etcd.Put("advertisedSubnets", Tree.Texts(wanted.EtcdSubnets));
-            // etcd's listen addresses change only at boot. Leaving this difference keeps the reboot in the next plan if this run is killed.
+            // etcd's listen addresses change only at boot. Keep the live value, so that the next plan still finds a difference and reboots
+            // the node if this run is killed.
             etcd.Put("listenSubnets", etcd.Find("listenSubnets") ?? Tree.Texts(["0.0.0.0/0", "::/0"]));
         }
 
@@ -123,8 +124,8 @@ public static class NetworkFirst
     }
 
     /// <summary>
-    /// Replaces machine.network, but keeps the live hostname and extra host entries. They are not link settings, and their documents
-    /// conflict with fields whose change needs a reboot.
+    /// Replaces machine.network, but keeps the live hostname and extra host entries. These are not link settings, and the documents that
+    /// replace them conflict with fields that can change only with a reboot.
     /// </summary>
     private static void SetNetwork(YamlMappingNode root, YamlMappingNode? network)
     {

@@ -4,13 +4,14 @@ namespace Slipway.Core.Configs;
 internal static class NetworkKey
 {
     /// <summary>
-    /// The priority of the first route. The key is active alongside the config, whose routes have priority 1024, and Linux rejects two
-    /// gateways with the same priority.
+    /// The priority of the first route in the key. It must differ from 1024, the priority of the config's routes, because the key and the
+    /// config are active together and Linux rejects two gateways with the same priority.
     /// </summary>
     private const int FirstPriority = 2048;
 
     /// <summary>
-    /// Only an MTU below this value is kept, because it is a limit of the network. The Talos API does not need a larger MTU.
+    /// The default Ethernet MTU. A smaller MTU is kept, because it reflects a limit of the network. A larger MTU is dropped, because the
+    /// Talos API does not need it.
     /// </summary>
     private const int UsualMtu = 1500;
 
@@ -22,7 +23,7 @@ internal static class NetworkKey
             && lower.TrueForAll(other => CanDescribe(other, seen))
         );
 
-    /// <param name="kept">The links, with the link whose routes take precedence first.</param>
+    /// <param name="kept">The links to write, ordered by the precedence of their routes.</param>
     public static string Write(IReadOnlyList<KeptLink> kept, NodeNetwork network, NodeObservation seen)
     {
         var addresses =
@@ -98,8 +99,8 @@ internal static class NetworkKey
         + $", family: {Family(route.Destination.IsIpv6)}, table: main, type: unicast, protocol: static";
 
     /// <summary>
-    /// Writes the DHCP operators with the config's client identifier, on which a lease may depend. Only the documents of Talos 1.12 send
-    /// one by default.
+    /// Writes the DHCP operators with the config's client identifier, on which a lease may depend. By default, only the DHCP documents
+    /// introduced in Talos 1.12 send an identifier.
     /// </summary>
     private static IEnumerable<string> Operators(KeptLink link, NodeNetwork network)
     {

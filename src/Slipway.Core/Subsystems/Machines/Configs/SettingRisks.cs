@@ -11,8 +11,9 @@ internal static partial class SettingRisks
     private const string Filter = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
     /// <summary>
-    /// Sysctls that are safe to raise, with the value that applies if the config does not set them: the Linux or Talos default, or its
-    /// minimum if it depends on the machine. For open files, it is the value that a validator needs (60-solana-sysctls.yaml).
+    /// Sysctls that are safe to raise, each with the baseline that applies if the config does not set it. The baseline is the Linux or
+    /// Talos default, or the lowest default if that depends on the machine. For open files, it is the value that a validator needs
+    /// (60-solana-sysctls.yaml).
     /// </summary>
     private static readonly Dictionary<string, string> s_limits = new(StringComparer.Ordinal)
     {
@@ -99,8 +100,8 @@ internal static partial class SettingRisks
         };
 
     /// <summary>
-    /// True if the filter may drop more after the change. A rate limit that replaces a default or "none" may be lower, and another stake
-    /// source may list fewer peers.
+    /// True if the XDP filter may drop more packets after the change. A rate limit that replaces a default or "none" may be lower, and
+    /// another stake source may list fewer peers.
     /// </summary>
     private static bool Narrows(PlannedChange change) =>
         change.Before is { } before
@@ -140,13 +141,15 @@ internal static partial class SettingRisks
     private static partial Regex Data();
 
     /// <summary>
-    /// Matches the values of a filter in mode off, which protects nothing: the mode itself, and the loopback as the only interface.
+    /// Matches the values that the XDP filter's config has in mode off: the mode itself, and the loopback as the only interface. Changing
+    /// them cannot remove any protection.
     /// </summary>
     [GeneratedRegex(@"^(off|lo|\W+name\W+lo\W+slot\W+off\W+)$")]
     private static partial Regex OfModeOff();
 
     /// <summary>
-    /// Network settings that <see cref="NetworkChanges"/> omits. Network policies select a validator's node by its label.
+    /// Matches network settings that <see cref="NetworkChanges"/> omits. The validator label is included, because network policies select a
+    /// validator's node by it.
     /// </summary>
     [GeneratedRegex(
         $$"""

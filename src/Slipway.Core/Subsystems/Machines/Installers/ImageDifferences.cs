@@ -8,7 +8,8 @@ namespace Slipway.Core.Installers;
 internal static class ImageDifferences
 {
     /// <summary>
-    /// Lists the differences between an image without a schematic and the system that a wiped machine has kept from its previous role.
+    /// Lists how the system that a wiped machine kept from its previous role differs from the wanted image. Empty if the image has a
+    /// schematic.
     /// </summary>
     public static List<ConfigChange> RoleChanges(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot)
     {
@@ -26,7 +27,7 @@ internal static class ImageDifferences
         ];
     }
 
-    /// <summary>True for a wiped machine whose disk still boots the spec's archive.</summary>
+    /// <summary>True for a wiped machine whose disk still boots the system from the spec's installer archive.</summary>
     public static bool BootsArchive(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
@@ -65,7 +66,8 @@ internal static class ImageDifferences
     }
 
     /// <summary>
-    /// False if the recorded image was built from other inputs. An archive's digest does not reveal its inputs, so it counts as a match.
+    /// True unless the recorded image is known to be built from other inputs than the wanted image. An archive's digest does not reveal its
+    /// inputs, so a digest counts as a match.
     /// </summary>
     /// <param name="recorded">An <see cref="UpgradeRecord.Image"/>.</param>
     public static bool MayHaveSameInputs(NodeImage image, string recorded) =>
@@ -91,7 +93,7 @@ internal static class ImageDifferences
         }
     }
 
-    /// <remarks>Masking leaves extension names unchanged.</remarks>
+    /// <remarks>Items are masked as kernel arguments, which may contain secrets. Masking leaves extension names unchanged.</remarks>
     public static IEnumerable<ConfigChange> Differences(string path, IReadOnlyList<string> before, IReadOnlyList<string> after) =>
         [
             .. before.Except(after).Select(gone => Change(path, KernelArgumentText.Mask(gone), null)),

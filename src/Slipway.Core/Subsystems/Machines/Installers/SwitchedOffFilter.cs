@@ -3,14 +3,14 @@ using Slipway.Core.Filter;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// Lets a node keep its image while xdp.mode is off. A spec without its own installer then asks for an image without the filter, but
-/// keeping the image means that switching the filter off and on needs no reboot.
+/// Lets a node keep its image with the XDP filter while xdp.mode is off. A spec that names no installer would otherwise select an image
+/// without the filter, and switching the filter off or on would need a reboot.
 /// </summary>
 internal static class SwitchedOffFilter
 {
     /// <summary>
-    /// True if the node may keep its image: no extension or kernel argument is missing, and its last upgrade record shows no other build
-    /// inputs.
+    /// True if the node may keep its image: no extension or kernel argument is missing, and its last upgrade record does not show that the
+    /// image was built from different inputs.
     /// </summary>
     public static bool KeepsImage(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {

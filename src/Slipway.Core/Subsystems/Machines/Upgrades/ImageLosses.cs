@@ -178,9 +178,9 @@ internal static class ImageLosses
         boot.Schematic?.KernelArguments ?? FindAddedArguments(boot).Where(word => NameOf(word) != Platform);
 
     /// <summary>
-    /// Predicts GRUB's next entry. The installer writes the entry itself, unless the config selects the image's arguments. It keeps a
-    /// serial console, and up to Talos 1.12 it adds the config's arguments (Talos: cmd/installer/pkg/install/install.go,
-    /// internal/app/lifecycle/container.go).
+    /// Predicts GRUB's next boot entry. The installer writes the entry's kernel arguments itself, unless the config selects the image's
+    /// arguments. It keeps a serial console, and up to Talos 1.12 it adds the config's arguments (Talos:
+    /// cmd/installer/pkg/install/install.go, internal/app/lifecycle/container.go).
     /// </summary>
     private static GrubEntry FindGrubEntry(NodeObservation seen, BootObservation boot)
     {
@@ -205,8 +205,8 @@ internal static class ImageLosses
     }
 
     /// <summary>
-    /// True if the argument may be removed because the profile's layout determines it. Like the packet filter, such arguments are useful
-    /// only on a validator node.
+    /// True if the argument may be removed without approval. That holds for an argument that a profile section generates, if the node is
+    /// not a validator node or its profile's cpus section determines the argument.
     /// </summary>
     private static bool FollowsLayout(NodeSpec node, string name) =>
         ProfileRules.FindSection(name) is { } section
@@ -216,7 +216,7 @@ internal static class ImageLosses
 
     /// <param name="Kept">Arguments that the installer writes into the entry itself.</param>
     /// <param name="IgnoresImage">
-    /// True from Talos 1.13 on, when such an entry gets its arguments from neither the image nor the config.
+    /// True if the entry gets its arguments from neither the image nor the config, as happens from Talos 1.13 on.
     /// </param>
     private sealed record GrubEntry(IReadOnlyList<string> Kept, bool IgnoresImage);
 }

@@ -7,8 +7,8 @@ namespace Slipway.Core.Upgrades;
 
 /// <summary>
 /// Ensures that an upgrade can be rolled back. A disk holds two systems. The installer keeps the one that would boot next and overwrites
-/// the other (Talos: bootloader/sdboot, Upgrade; bootloader/grub, flip). So the installer runs at most once per boot, never with an image
-/// that the node has booted without the intended result, and overwrites the last working system only if the plan says so.
+/// the other (Talos: bootloader/sdboot, Upgrade; bootloader/grub, flip). Three rules follow. The installer runs at most once per boot. It
+/// never reinstalls an image that has booted on the node and failed. It overwrites the last working system only if the plan says so.
 /// <see cref="Effects.NodeUpgrader"/> is the only caller of the installer, and checks these rules before each call.
 /// </summary>
 internal static class RollbackRules
@@ -57,7 +57,8 @@ internal static class RollbackRules
     }
 
     /// <summary>
-    /// Describes how the upgrade overwrites the last working system. Returns null if it does not, if it is refused, or in a new cluster.
+    /// Describes how the upgrade overwrites the last working system. Returns null if that system is kept, if the upgrade is refused anyway,
+    /// or if the cluster is new.
     /// </summary>
     public static string? FindLoss(UpgradeMark next, LastUpgrade last, LocalObservation local)
     {
@@ -111,7 +112,7 @@ internal static class RollbackRules
         );
     }
 
-    /// <summary>True if the node already runs this image and the plan still wants an upgrade, so another install cannot help.</summary>
+    /// <summary>True if the node already runs this image and it has not passed the checks, so installing it again cannot help.</summary>
     private static bool IsInVain(UpgradeMark next, LastUpgrade last) =>
         last is { Progress: UpgradeProgress.RunsNew, Mark.New: null or { HasFailed: true } } && next.Repeats(last);
 }

@@ -40,8 +40,8 @@ public static class UpgradePlanner
             return null;
         }
 
-        // In a new cluster, use the record to decide whether an unreachable or installing node still needs its archive. Only an upgrade
-        // installs an archive.
+        // Only an upgrade can install an archive. In a new cluster, a node that is unreachable or installing cannot report its image, so
+        // the upgrade record decides whether it still needs the archive.
         var isInstalling =
             local.IsDayZero
             && seen is { Mode: NodeMode.Unreachable } or { Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true }
@@ -78,7 +78,8 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Plans the upgrade of a blank machine. A wiped machine still has Talos on its disk, and keeps it instead of installing.
+    /// Plans the upgrade that follows a blank machine's first config. A wiped machine still has Talos on its disk, and boots that system
+    /// instead of running the installer.
     /// </summary>
     private static PlannedAction? AfterInstall(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -183,7 +184,7 @@ public static class UpgradePlanner
         changes.AddRange(ExtensionChanges(image, boot));
         if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
         {
-            // The image's name shows that it has these arguments, so a node without them runs another image.
+            // An installer that Slipway built has these arguments, so a node without them runs another image.
             changes.AddRange(MissingArguments(image, boot));
         }
 
@@ -196,7 +197,7 @@ public static class UpgradePlanner
         {
             { IsBuiltByUp: true } => FindOtherImageByInputs(image, node, seen, local),
             { Archive: { } archive } => FindOtherImageByDigest(archive, node, seen, local),
-            // The stock installer has no schematic, so only the record distinguishes it from an image with the filter.
+            // The stock installer has no schematic, so only the upgrade record distinguishes it from an image with the XDP filter.
             { IsStock: true } when SwitchedOffFilter.FindBuiltImage(spec, node, seen, local) is { } built => built,
             _ => FindOtherImageByName(image, node, seen, local),
         };
@@ -299,8 +300,8 @@ public static class UpgradePlanner
         || (tagged.Major, tagged.Minor, tagged.Patch) == (talos.Major, talos.Minor, talos.Patch);
 
     /// <summary>
-    /// Returns the image that the node runs; null if that is this archive or unknown. The config has only the original installer, so the
-    /// image is unknown without an upgrade mark or record. A node that shows no difference is not rebooted just to find out.
+    /// Returns the image that the node runs; null if that is this archive or unknown. The config names only the original installer, so only
+    /// an upgrade mark or record identifies the image. Without either, a node that shows no difference is not upgraded.
     /// </summary>
     private static string? FindOtherImageByDigest(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -314,8 +315,8 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Returns the image that the node runs or will boot, if its last upgrade record shows other build inputs. The node has all contents of
-    /// the wanted image, so it is not rebooted if the record does not show the inputs.
+    /// Returns the image that the node runs or will boot, if its last upgrade record shows that the image was built from different inputs;
+    /// otherwise null. The node already has all contents of the wanted image, so unknown inputs cause no upgrade.
     /// </summary>
     private static string? FindOtherImageByInputs(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {

@@ -90,8 +90,8 @@ internal static class UpgradeResult
         );
 
     /// <summary>
-    /// Describes what the node lacks because of a faulty image, or returns null. The plan has no upgrade for such a node, because it runs
-    /// the spec's image.
+    /// Describes the extensions or kernel arguments that the node lacks because of a faulty image, or returns null. The plan has no upgrade
+    /// for such a node, because it runs the spec's image.
     /// </summary>
     public static string? FindLacks(ClusterSpec spec, NodeSpec node, NodeObservation? seen, LocalObservation local)
     {
@@ -137,7 +137,8 @@ internal static class UpgradeResult
         where next.Count > 0 && !observed.Local.IsDayZero
         let image = NodeImage.Select(desired.Spec, node).Name
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
-        // The image name reveals an upgrade by a run that left no mark.
+        // Check nodes with an upgrade record, and nodes with the same image as a pending upgrade, which a run may have upgraded without
+        // leaving a record.
         where
             observed.Local.FindUpgrade(node.Name, seen) is not null
             || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)

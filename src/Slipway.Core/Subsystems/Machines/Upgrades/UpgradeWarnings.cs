@@ -122,7 +122,10 @@ internal static class UpgradeWarnings
             : null;
     }
 
-    /// <summary>Warns if another key signed the new image. An upgrade replaces the boot loader too, so the node cannot roll back.</summary>
+    /// <summary>
+    /// Warns if the new image is signed with a different key than the running system. An upgrade replaces the boot loader too, so the node
+    /// cannot roll back if the firmware rejects that key.
+    /// </summary>
     private static string? DescribeSecureBootRisk(NodeImage image, BootObservation boot)
     {
         if (image is { SecureBoot: true, IsBuiltHere: true } && boot.SchematicId is not null)

@@ -9,7 +9,7 @@ namespace Slipway.Core.Evidence.Answers;
 /// </summary>
 internal readonly struct LenientJson
 {
-    /// <summary>Enough for a sentence; longer text is malicious.</summary>
+    /// <summary>The maximum length of a string value. It is enough for a sentence, and limits what a malicious node can inject.</summary>
     private const int MaxTextLength = 400;
 
     private readonly JsonElement _element;

@@ -30,7 +30,7 @@ internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion>
 }
 
 /// <summary>Identifies one version of a network policy.</summary>
-/// <param name="Stamp">Empty for a policy without the label.</param>
+/// <param name="Stamp">The value of the policy's slipway.dev/stamp label; empty if it has none.</param>
 internal sealed record PolicyVersion(ManifestId Id, string Uid, string Stamp)
 {
     public const string StampLabel = "slipway.dev/stamp";

@@ -28,8 +28,8 @@ internal static class ProbeMarks
     public static bool IsOver(JsonObject live, JsonObject now) => CreatedAt(now) is { } present && IsOver(live, present);
 
     /// <summary>
-    /// True for an expired probe object that is not being deleted yet. Uses the local time, for callers that create no object and so cannot
-    /// learn the API server's time. A clock that is minutes ahead may abort a running probe, which can be repeated.
+    /// True for an expired probe object that is not being deleted yet. It uses the local clock, for callers that create no object and so
+    /// cannot learn the API server's time. If the local clock is minutes ahead, a running probe may be aborted and must be repeated.
     /// </summary>
     public static bool IsLeftOver(JsonObject live, DateTimeOffset now) => IsOfProbes(live) && !IsEnding(live) && IsOver(live, now);
 

@@ -131,7 +131,8 @@ public static class CiliumPlanner
     }
 
     /// <summary>
-    /// True if helm must run. Manual edits alone are not reverted: one may come from a controller, or may have ended a lockout.
+    /// True if helm must run. Manual edits alone do not trigger helm, because an edit may come from a controller, or may be an operator's
+    /// fix for a lockout.
     /// </summary>
     internal static bool NeedsHelm(DesiredState desired, ClusterObservation cluster) =>
         cluster.Release switch
@@ -262,7 +263,7 @@ public static class CiliumPlanner
 
     private static IEnumerable<string> DescribeModeChange(JsonObject before, DesiredState desired)
     {
-        // Call out this value, because it can block a validator's traffic.
+        // Describe this change explicitly, because it can block a validator's traffic.
         if (EndsAudit(before, desired.CiliumValues))
         {
             yield return "policies.audit: true -> false: packets that no policy allows are now dropped, not only reported; each node first "

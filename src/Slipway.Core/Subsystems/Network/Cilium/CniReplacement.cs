@@ -72,7 +72,7 @@ internal static class CniReplacement
         ];
     }
 
-    /// <summary>True if the node has not booted since its networking was replaced.</summary>
+    /// <summary>True if the node has not rebooted since its CNI was replaced.</summary>
     public static bool IsMarked(NodeSpec node, NodeObservation seen, ClusterObservation cluster) =>
         cluster.NodeFor(node) is { OldNetworkBoot: { } marked } registered && marked == (seen.BootId ?? registered.BootId);
 

@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Hubble Relay finds the agents by the full DNS name of a Service, so it needs the cluster's DNS domain.</summary>
+/// <summary>
+/// Handles the helm value for the cluster's DNS domain, which Hubble Relay needs to find the agents by the full DNS name of a Service.
+/// </summary>
 internal static class HubbleDomain
 {
     public const string ValuePath = "hubble/peerService/clusterDomain";

@@ -13,7 +13,10 @@ internal static class OwnerRules
 
     private const int MaxListed = 5;
 
-    /// <summary>Slipway needs Hubble, because the policy trial and the final checks of a run read its flows.</summary>
+    /// <summary>
+    /// The helm value that enables Hubble. Slipway needs Hubble, because it reads the flows when it tests policies and in the final checks
+    /// of a run.
+    /// </summary>
     private const string Hubble = "hubble/enabled";
 
     /// <summary>The values that determine which ports Talos' firewall opens between nodes.</summary>
@@ -89,8 +92,8 @@ internal static class OwnerRules
     }
 
     /// <summary>
-    /// Describes the steps to take, in order. The policies must pass their trial, with Talos' firewall in place, before the owner enforces
-    /// them.
+    /// Describes the steps to take, in order. Slipway must test the policies, with Talos' firewall in place, before the tool that manages
+    /// Cilium enforces them.
     /// </summary>
     public static string DescribeOrder(DesiredState desired, ReleaseObservation live, ReleaseOwner owner, bool isPrepared)
     {

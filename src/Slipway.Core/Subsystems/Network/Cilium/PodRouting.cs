@@ -4,7 +4,7 @@ namespace Slipway.Core.Cilium;
 
 /// <summary>
 /// How Cilium routes pod traffic between nodes, derived from <c>network.tunnel</c> and the user's helm values. Firewalls, policies and
-/// checks all use this type, so it does not matter in which of the two a tunnel is configured.
+/// checks all use this type, so a tunnel has the same effect whether it is set in the spec or in the values.
 /// </summary>
 internal sealed record PodRouting
 {

@@ -7,7 +7,7 @@ namespace Slipway.Core.Cilium;
 /// <summary>The objects that helm recorded for a release.</summary>
 internal static partial class ReleaseManifest
 {
-    /// <summary>Cilium's chart has about 30 objects.</summary>
+    /// <summary>The maximum number of objects in a release. Cilium's chart has about 30.</summary>
     private const int MaxObjects = 300;
 
     /// <summary>Allows duplicate keys, because the chart repeats the cilium-config keys that extraConfig overrides.</summary>

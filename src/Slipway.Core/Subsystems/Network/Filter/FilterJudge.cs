@@ -11,7 +11,9 @@ public static class FilterJudge
     /// <summary>A status is stale after this many write intervals.</summary>
     private const int MaxMissedWrites = 3;
 
-    /// <summary>A status may be slightly newer than the clock reading, because the two are read separately.</summary>
+    /// <summary>
+    /// How far a status may be dated after the node's clock reading. It can be slightly newer, because the two are read separately.
+    /// </summary>
     private static readonly TimeSpan s_maxTimeAhead = TimeSpan.FromMinutes(1);
 
     /// <summary>

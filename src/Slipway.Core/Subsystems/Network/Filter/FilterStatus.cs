@@ -194,9 +194,9 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
     internal ulong RxPackets { get; init; }
 
     /// <summary>
-    /// False if the filter is not attached, or fell back from XDP to tc. It falls back when another program occupies the XDP hook or the
-    /// driver has no XDP support, and then uses several times as much CPU. In follow mode, waiting at tc until the validator takes the slot
-    /// is expected.
+    /// True if the filter is attached as requested. False if it is not attached, or fell back from XDP to tc, which uses several times as
+    /// much CPU. The filter falls back when another program occupies the XDP hook or the driver has no XDP support. In follow mode, tc is
+    /// expected until the validator takes the XDP slot.
     /// </summary>
     public bool IsAsWanted =>
         Attach is "driver-frags" or "driver" or "generic" or "follow"

@@ -55,7 +55,8 @@ internal static class FilterWarnings
     {
         var mode = FilterSettings.ReadMode(wanted) ?? FilterMode.Off;
         var hasFilter = seen is { HasFilterExtension: true };
-        // Without the extension, the plan's upgrade comes first, and 'slipway xdp mode' would be refused.
+        // Do not warn that the filter drops nothing if the node lacks the extension or is about to lose it: the suggested 'slipway xdp
+        // mode' would be refused.
         if (!mode.MayDrop() && (!hasFilter || spec.DropExtensions.Contains(FilterExtension.Name)))
         {
             return null;

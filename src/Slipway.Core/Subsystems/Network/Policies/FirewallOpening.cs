@@ -28,8 +28,8 @@ internal sealed record FirewallOpening(
         protocol.Equals(Protocol, StringComparison.OrdinalIgnoreCase) && Ports.Any(range => range.From <= port && port <= range.To);
 
     /// <summary>
-    /// True if the rule allows the range. An exception inside the range is taken as intentional. An exception that covers the range
-    /// excludes it from all subnets of the rule.
+    /// True if the rule allows the range. An exception that covers only part of the range is ignored, because it is assumed to be
+    /// intentional. An exception that covers the whole range excludes it, whichever of the rule's subnets the exception belongs to.
     /// </summary>
     public bool Admits(string range) => Contains(Subnets, range) && !Contains(Except, range);
 

@@ -57,7 +57,8 @@ internal static class HostPolicy
             yield return PolicyJson.From("fromEndpoints", daemon, [PolicyJson.Port(s_talos[0], Tcp)]);
         }
 
-        // Added even if this Cilium version does not need it, because an upgrade reaches the agents before new policies do.
+        // Add the DNS rule even if this Cilium version does not need it, because a Cilium upgrade reaches the agents before the updated
+        // policies do.
         if (ValidatorNodes.Find(spec).Any(node => HostDns.ServesPods(spec, node)))
         {
             JsonObject[] dns = [PolicyJson.Port(HostDns.Port, Udp), PolicyJson.Port(HostDns.Port, Tcp)];
@@ -77,7 +78,10 @@ internal static class HostPolicy
         }
     }
 
-    /// <summary>Talos API and trustd, Kubernetes API, etcd, kubelet, Cilium's health, Hubble's peers, metrics, tunnels.</summary>
+    /// <summary>
+    /// Lists the control ports: Talos API and trustd, Kubernetes API, etcd, kubelet, Cilium's health checks, Hubble's peers, metrics and
+    /// tunnels.
+    /// </summary>
     private static JsonObject[] Control(ClusterSpec spec) =>
         [
             .. s_talos.Select(port => PolicyJson.Port(port, Tcp)),

@@ -24,7 +24,7 @@ public static class PolicyPlanner
                             .Policies.Zip(AuditedPolicies.For(desired, observed.Cluster).Policies)
                             .Select(manifest =>
                                 Policy(manifest.First, observed.Cluster.Objects.GetValueOrDefault(manifest.First.Id))
-                                // Also plan the policy that is needed until the mode changes.
+                                // Also compare with the policy's audit-mode variant, which is needed until enforcement starts.
                                 ?? Policy(manifest.Second, observed.Cluster.Objects.GetValueOrDefault(manifest.First.Id))
                             )
                             .OfType<PlannedAction>(),

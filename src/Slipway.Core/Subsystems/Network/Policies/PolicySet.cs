@@ -8,7 +8,7 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
-    /// <summary>The text of a warning. If an error includes this text, the error is shown instead of the warning.</summary>
+    /// <summary>The warning for a spec without validator nodes. An error that includes this text is shown instead of the warning.</summary>
     internal const string NoValidatorNode = "the spec has no validator node, so host policies protect nothing";
 
     /// <summary>
@@ -155,7 +155,7 @@ public static class PolicySet
         );
         findings.AddRange(
             For(spec)
-                // These were checked above, with findings that name the spec's keys.
+                // The policies of policies.open were checked above, with findings that name the spec's keys.
                 .Where(manifest => !manifest.Id.Name.StartsWith(OpeningPolicies.Prefix, StringComparison.Ordinal))
                 .SelectMany(manifest => PolicyRules.Check(manifest, spec.Cilium.Version))
                 .Select(finding => finding with { File = file })

@@ -12,8 +12,8 @@ namespace Slipway.Core.Policies;
 internal static class PolicyStamp
 {
     /// <param name="live">
-    /// The policy that this write replaces. Its generation is part of the stamp, because a manual edit keeps the stamp and the repair needs
-    /// a new one.
+    /// The policy that this write replaces. Its generation is hashed into the stamp: a manual edit leaves the stamp unchanged, so the write
+    /// that reverts the edit would otherwise get the same stamp.
     /// </param>
     public static Manifest Add(Manifest policy, JsonObject? live)
     {

@@ -5,7 +5,7 @@ namespace Slipway.Core.Policies;
 /// <summary>Checks the L7 proxy settings in an entry of toPorts (Cilium: pkg/policy/api/rule_validation.go).</summary>
 internal static class ProxyChecks
 {
-    /// <summary>Removed in Cilium 1.20, together with Envoy's Go extensions.</summary>
+    /// <summary>The kinds of L7 rules that Cilium 1.20 removed, together with Envoy's Go extensions.</summary>
     private static readonly string[] s_removed = ["kafka", "l7", "l7proto"];
 
     private static readonly string[] s_kinds = ["dns", "http", .. s_removed];

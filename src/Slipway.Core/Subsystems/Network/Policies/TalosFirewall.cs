@@ -11,8 +11,9 @@ namespace Slipway.Core.Policies;
 public static class TalosFirewall
 {
     /// <summary>
-    /// True if the firewall is enabled on the node. By default, it is enabled only where Cilium enforces policies too, and opens the same
-    /// host ports as those policies. Audit mode therefore drops nothing, and its reports show in advance which traffic would be blocked.
+    /// True if the firewall is enabled on the node. By default, it is enabled only on nodes where Cilium also enforces policies, and it
+    /// opens the same host ports as those policies. In audit mode it is therefore off by default, and Cilium's audit reports show in
+    /// advance which traffic both would block.
     /// </summary>
     public static bool IsOn(ClusterSpec spec, NodeSpec node) =>
         spec.Policies.HostFirewall ?? (HasGap(spec, node) && Obstacle(spec, node) is null);

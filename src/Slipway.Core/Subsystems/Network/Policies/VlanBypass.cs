@@ -4,8 +4,8 @@ namespace Slipway.Core.Policies;
 internal static class VlanBypass
 {
     /// <summary>
-    /// Identifies the bug in the version table. It occurs when Cilium manages a VLAN and its parent. Only a running agent knows which links
-    /// it manages, so every VLAN counts.
+    /// The issue that identifies the bug in the version table. The bug occurs when Cilium manages both a VLAN and its parent link. Only a
+    /// running agent knows which links it manages, so every node with a VLAN is assumed to be affected.
     /// </summary>
     private const string UpstreamIssue = "cilium/cilium#40247";
 

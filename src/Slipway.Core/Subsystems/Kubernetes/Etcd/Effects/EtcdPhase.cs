@@ -27,8 +27,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         var missing = desired.ActiveControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
         if (missing.Count == 0)
         {
-            // Members outside the spec are reported at the end of the run. They fail this check only if the quorum depends on them,
-            // because an operator who switched them off would then stop etcd.
+            // Members that are not in the spec are reported at the end of the run. They fail this check only if the quorum depends on them,
+            // because switching them off would then stop etcd.
             var inSpec = voting.Count(member => desired.Spec.ControlPlanes.Any(member.IsOn));
             return inSpec > voting.Count / 2
                 ? Verdict.Met
@@ -66,7 +66,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         );
         if (away is null)
         {
-            // The step is shown only after the timeout, because the member list can be briefly unavailable during a healthy join.
+            // The suggested next step is shown only after the timeout, because the member list can be briefly unavailable during a healthy
+            // join.
             var step = EtcdProblems.Find(desired.Spec, latest.Snapshot()).FirstOrDefault()?.Step;
             return Verdict.Waiting(found) with { Step = step ?? Leftovers.FindMemberStep(desired.Spec, latest.Cluster) };
         }

@@ -61,8 +61,8 @@ internal sealed class TaintsPhase(
     }
 
     /// <summary>
-    /// Waits for the nodes' labels, because network policies select validators by a label. Talos retries its rejected label update about
-    /// once a minute.
+    /// Waits until the tainted workers have their labels, because network policies select validators by label. Kubernetes rejects Talos'
+    /// label update until the taints are set, and Talos retries about once a minute.
     /// </summary>
     public override Verification Verify() =>
         _changed.Count == 0

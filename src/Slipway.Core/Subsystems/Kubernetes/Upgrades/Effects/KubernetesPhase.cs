@@ -29,8 +29,8 @@ internal sealed class KubernetesPhase(
 ) : Phase
 {
     /// <summary>
-    /// True if this upgrade changes the minor version, so flags are corrected too. Decided before the first change, because the images no
-    /// longer show it by the last node.
+    /// True if this upgrade changes the minor version, in which case the components' flags are updated too. It is set before the first
+    /// change, because comparing images no longer reveals a minor upgrade once they have been replaced.
     /// </summary>
     private bool _correctsFlags;
 

@@ -5,8 +5,8 @@ namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
 /// Validates each pending config on its node with a dry run, and reports all rejections at once. It skips nodes that will be upgraded
-/// before they get their config. It also skips nodes whose active config differs from the saved one, because a dry run would end a running
-/// trial and Talos would never roll it back.
+/// before they get their config. It also skips nodes whose active config differs from the saved config: they may be in Talos' try mode, and
+/// a dry run would cancel the automatic rollback.
 /// </summary>
 internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
@@ -21,7 +21,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
 
     /// <summary>
     /// Runs the dry runs for a plan that is not approved yet. It skips blank machines, because the config contains the cluster's keys. It
-    /// also skips nodes with a network change, because a plan takes no lock and another run may be about to start that trial.
+    /// also skips nodes with a network change: planning takes no lock, so another run may be about to test that change in try mode.
     /// </summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
     {
@@ -101,12 +101,15 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     }
 
     /// <summary>
-    /// True if the active config is the saved one. Any other may be on trial: a dry run would end that trial, and Talos would never roll it
-    /// back.
+    /// True if the active config is the saved config. Otherwise the node may be in Talos' try mode, where a dry run would cancel the
+    /// automatic rollback.
     /// </summary>
     private static bool RunsSavedConfig(NodeObservation seen) => seen is { ActiveConfig: null };
 
-    /// <summary>False for a node that is upgraded first, because it cannot check the config for its next Talos version.</summary>
+    /// <summary>
+    /// True if the node is blank or runs the spec's Talos version. A node that is upgraded first cannot validate a config for its next
+    /// version.
+    /// </summary>
     private bool RunsTargetVersionOrIsBlank(NodeSpec node, NodeObservation seen) =>
         seen.Mode == NodeMode.Maintenance || seen.Talos == desired.Spec.TalosOf(node);
 

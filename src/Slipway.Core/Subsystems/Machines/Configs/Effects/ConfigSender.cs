@@ -53,7 +53,8 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, I
     }
 
     /// <summary>
-    /// True if the node does not have the config yet. A staged config only has to be saved; any other must also be active.
+    /// True if the node does not have the config yet. In staged mode the config only has to be saved; in other modes it must also be
+    /// active.
     /// </summary>
     private static bool Needs(NodeObservation seen, Sensitive config, ApplyMode applyMode) =>
         seen.Mode == NodeMode.Maintenance

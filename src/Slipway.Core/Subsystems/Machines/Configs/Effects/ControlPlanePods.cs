@@ -170,7 +170,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                     log.ReportWait(node, "waiting for Kubernetes' control plane", clock.Options.ControlPlaneTimeout, last = reason);
                 }
 
-                // A crash-looping container runs briefly between restarts, so that does not reset the streak.
+                // The failure timer is not reset while the pod runs, because a crash-looping container runs briefly between restarts.
                 if (problem.FailingPod is { } pod && failing.HasHeld(asked))
                 {
                     throw giveUp(await QuoteLogAsync(node, pod, reason, token));
@@ -234,8 +234,9 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     }
 
     /// <summary>
-    /// True if the pod fails for a reason of its own. The controller manager and the scheduler exit while the API server is down, and the
-    /// kubelet delays their restart by up to five minutes, so only an exit after the API server's startup counts.
+    /// True if the pod is failing, and not merely because the API server was down. The controller manager and the scheduler exit while the
+    /// API server is down, and the kubelet delays their restart by up to five minutes. Their exits therefore count only after the API
+    /// server has started.
     /// </summary>
     private static bool FailsByItself(ControlPlanePod pod, IReadOnlyList<ControlPlanePod> pods)
     {

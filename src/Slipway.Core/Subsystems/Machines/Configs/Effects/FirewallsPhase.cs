@@ -23,8 +23,8 @@ internal sealed class FirewallsPhase(
     }
 
     /// <summary>
-    /// Sends the opened configs. The previous config is not saved for a rollback, because restoring it would cut off nodes that have
-    /// joined.
+    /// Sends the configs with the extended firewall rules. The previous config is not saved for a rollback, because restoring it would cut
+    /// off nodes that have joined.
     /// </summary>
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {

@@ -59,7 +59,9 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
         }
     }
 
-    /// <summary>Returns null if neither the disks nor a pending change explain why a volume is not mounted.</summary>
+    /// <summary>
+    /// Suggests how to fix the unmounted volumes. Returns null if neither the disks nor a pending change explain the problem.
+    /// </summary>
     private NextStep? SuggestStep(NodeSpec node, IEnumerable<string> unmounted)
     {
         if (latest.Nodes.GetValueOrDefault(node.Name) is not { Disks.Count: > 0 } seen)

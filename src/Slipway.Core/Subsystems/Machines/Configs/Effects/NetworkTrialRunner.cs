@@ -123,7 +123,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             await backoff.WaitAsync(cancellationToken);
             if (!started.IsWithin(trial.Length))
             {
-                // A node that was unreachable and responds only at the very end has already reverted.
+                // Report unreachability first: a node that responds again only at the very end has already reverted the settings.
                 return silence ?? answer ?? "a response, but too late to know whether the new settings are active";
             }
 

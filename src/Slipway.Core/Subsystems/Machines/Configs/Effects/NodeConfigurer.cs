@@ -169,9 +169,9 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        // Require readiness only if the node was ready in a bootstrapped cluster: before the bootstrap it reports ready only while it
-        // installs. If there are control plane pods, check those instead, because settings that they reject would keep the node from ever
-        // becoming ready.
+        // Require readiness only if the node was ready in a bootstrapped cluster. Before the bootstrap, a node reports ready only while it
+        // installs. If the node has control plane pods, check the pods instead: with a setting that they reject, the node would never
+        // become ready.
         var wasReady =
             podsBefore.Count == 0
             && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }

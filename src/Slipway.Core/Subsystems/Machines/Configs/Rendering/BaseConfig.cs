@@ -8,8 +8,8 @@ internal sealed class BaseConfig(ReleaseVersion talos, IReadOnlyList<ConfigDocum
     public ReleaseVersion Talos { get; } = talos;
 
     /// <summary>
-    /// True if a setting belongs in its own document: from the given version on, unless the config still has one of the legacy fields.
-    /// Talos rejects a config that has both (V1Alpha1ConflictValidate in pkg/machinery/config/types).
+    /// True if a setting must be written as a separate document: Talos is at least the given version, and the config has none of the legacy
+    /// fields. Talos rejects a config that has both (V1Alpha1ConflictValidate in pkg/machinery/config/types).
     /// </summary>
     /// <param name="oldFields">Dotted paths in v1alpha1.</param>
     public bool UsesDocuments(ReleaseVersion since, params IEnumerable<string> oldFields) =>

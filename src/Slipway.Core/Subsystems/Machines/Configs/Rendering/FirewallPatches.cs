@@ -17,8 +17,8 @@ internal sealed class FirewallPatches
     private readonly Dictionary<TalosPatchVariant, PatchSource> _patches = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>
-    /// The parsed rules, by document. Most nodes share their documents; a document that a node's own patch changed is released with that
-    /// node's config.
+    /// The parsed rules, by document. Most nodes share their documents. The table is weak, so a document that was patched for a single node
+    /// is garbage-collected with that node's config.
     /// </summary>
     private readonly ConditionalWeakTable<YamlNode, FirewallOpening> _openings = [];
 
@@ -39,7 +39,7 @@ internal sealed class FirewallPatches
     }
 
     /// <param name="document">A document of a fully patched config, which no longer changes.</param>
-    /// <param name="rule">The same document as a value of that config, at which findings are reported.</param>
+    /// <param name="rule">The same document as a value of that config; findings are reported at its location.</param>
     public FirewallOpening Read(ConfigDocument document, ConfigValue rule) =>
         _openings.GetValue(document.Root, _ => FirewallOpening.Read(rule)) with
         {
@@ -47,7 +47,7 @@ internal sealed class FirewallPatches
         };
 }
 
-/// <summary>Address groups for Talos' own firewall.</summary>
+/// <summary>Builds the address groups and rules for Talos' ingress firewall.</summary>
 internal static class FirewallRuleBuilder
 {
     /// <summary>Agave's default --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which also contains Firedancer's ports.</summary>
@@ -191,8 +191,8 @@ internal static class FirewallRuleBuilder
             );
 
     /// <summary>
-    /// Lists all sources except those that Cilium's policies deny. Each source entry can have one exception, which applies to the whole
-    /// rule.
+    /// Builds ingress entries that allow every source except the ranges that Cilium's policies deny. An entry can have only one exception,
+    /// and an exception applies to the whole rule, so each denied range gets an entry.
     /// </summary>
     private static YamlSequenceNode Everybody(ClusterSpec spec)
     {

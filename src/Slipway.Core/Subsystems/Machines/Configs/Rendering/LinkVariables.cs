@@ -35,7 +35,8 @@ internal static class LinkVariables
             return "none";
         }
 
-        // The user's own setting for this address takes precedence. It may name another link, or a hosting provider's API.
+        // Do not configure the virtual IP if the user's patches or base config already do. They may name another link, or use a hosting
+        // provider's API.
         if (request.Patches.Prepend(request.BaseConfig).Any(own => ConfiguresVirtualIp(own, request.Spec.Network.VirtualIp!)))
         {
             return "none";

@@ -5,8 +5,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
-/// Replaces <c>${name}</c> in a parsed patch, so a value is never parsed as YAML. A reference that is a whole value takes the variable's
-/// type, and one inside a longer text or a key becomes text. <c>$${name}</c> gives the literal reference. Unknown names stay as they are.
+/// Replaces <c>${name}</c> in a patch that is already parsed, so a variable's value is never parsed as YAML. A reference that makes up a
+/// whole value takes the variable's type. A reference inside a longer text or a key becomes text. <c>$${name}</c> is an escape for the
+/// literal <c>${name}</c>. Unknown names are left unchanged.
 /// </summary>
 internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode> values)
 {

@@ -8,7 +8,10 @@ namespace Slipway.Core.Configs.Rendering;
 /// <param name="known">The names of all variables that any node has.</param>
 internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared, IReadOnlySet<string> known)
 {
-    /// <summary>The spec's own variables override those of its files, and a later file overrides an earlier one.</summary>
+    /// <summary>
+    /// Collects the spec's variables. Variables set in the spec override those from variable files, and a later file overrides an earlier
+    /// one.
+    /// </summary>
     public static UserVariables Create(ClusterSpec spec, IEnumerable<IReadOnlyDictionary<string, Variable>> files)
     {
         var shared = Merge([.. files, spec.Variables]);
@@ -55,7 +58,9 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         return variables;
     }
 
-    /// <summary>Returns the patch with these values. A patch that uses none, or that is not valid YAML, stays the same object.</summary>
+    /// <summary>
+    /// Returns the patch with the variables substituted. Returns the same object if the patch uses no variable or is not valid YAML.
+    /// </summary>
     public static PatchSource Fill(PatchSource patch, IReadOnlyDictionary<string, Variable> variables)
     {
         var used = variables

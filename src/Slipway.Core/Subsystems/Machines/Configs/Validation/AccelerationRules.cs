@@ -28,7 +28,8 @@ internal static class AccelerationRules
                 continue;
             }
 
-            // Only warn for a manually built cluster: it is already running, so its spec must still load.
+            // Only warn for a cluster whose Cilium was installed by hand (chart defaults): it is already running, so its spec must still
+            // load.
             var problem = $"native acceleration cannot attach to {link.Name}, {obstacle}";
             if ((isNamed || IsAlwaysDetected(link)) && request.Spec.Cilium.Defaults != CiliumDefaults.Chart)
             {

@@ -30,8 +30,8 @@ internal static class CiliumDeviceRules
             {
                 var cut = $"{lack}, a VLAN on {link.Lower[0]}: Cilium would drop all its frames as soon as the agent starts";
                 const string expected = "the VLAN among the devices, or its id in bpf.vlanBypass";
-                // Only warn for a manually built cluster, which may already run with a broken VLAN, unless the cluster's own traffic uses
-                // that VLAN.
+                // Only warn if Cilium was installed by hand (chart defaults), because that cluster may already run with a broken VLAN. It
+                // is still an error if cluster traffic uses the VLAN.
                 if (request.Spec.Cilium.Defaults == CiliumDefaults.Chart && !CarriesCluster(network, link, request.Node))
                 {
                     config.Warning(link.Place, Key, cut, expected, hint);

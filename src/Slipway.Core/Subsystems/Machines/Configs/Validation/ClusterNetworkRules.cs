@@ -217,7 +217,7 @@ internal static class ClusterNetworkRules
         }
         else if (legacy is YamlMappingNode && name.Text() != "none")
         {
-            // Talos defaults to flannel, but only if the config has the legacy section.
+            // Talos defaults to flannel, but only if the config has the v1alpha1 section cluster.network.
             Report(name ?? legacy, "cluster.network.cni.name", name.Text() ?? "flannel");
         }
 

@@ -78,8 +78,8 @@ internal static class FinalConfigCheck
     }
 
     /// <summary>
-    /// Adds a hint about configs.contract to a finding about the old format, but only for a generated base config, the only kind that the
-    /// contract affects.
+    /// Adds a hint about configs.contract to a finding about the old config format. The hint is omitted for a user's base config, because
+    /// configs.contract affects only generated configs.
     /// </summary>
     private static Diagnostic SuggestContract(Diagnostic finding, RenderRequest request)
     {
@@ -93,8 +93,8 @@ internal static class FinalConfigCheck
     }
 
     /// <summary>
-    /// True if a finding of Talos' validation only follows from a reported mistake. It would suggest another syntax for a setting that the
-    /// spec forbids anyway, or blame a generated value that a patch contradicts.
+    /// True if a finding of Talos' validation is only a consequence of an error that is already reported. Such a finding would suggest
+    /// another syntax for a setting that the spec forbids anyway, or blame a generated value that a patch contradicts.
     /// </summary>
     private static bool IsBehind(Diagnostic finding, Diagnostic mistake)
     {

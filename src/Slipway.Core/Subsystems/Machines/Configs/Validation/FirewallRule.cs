@@ -20,7 +20,10 @@ internal static class FirewallRule
 {
     private const int MaxSubnetsInHint = 8;
 
-    /// <summary>A rule that covers fewer ephemeral ports, such as the rule for the Talos API, rarely drops a reply.</summary>
+    /// <summary>
+    /// The overlap with the ephemeral ports from which a rule causes a warning. A rule that covers fewer of them, such as the rule for the
+    /// Talos API, rarely drops a reply.
+    /// </summary>
     private const int MinEphemeralOverlap = 100;
 
     private const string AnySource = "0.0.0.0/0";
@@ -106,7 +109,8 @@ internal static class FirewallRule
             return Ports(need).All(port => source.Peers.All(peer => peer.Any(range => CanReach(range, port))));
         }
 
-        // The operator chooses the allowed clients, but replies must be allowed from anywhere.
+        // A public port: the operator chooses the allowed clients. If this Talos version also filters replies, UDP must be allowed from
+        // anywhere.
         var needsAnySource = firewall.DropsReplies && need.Protocol == FirewallNeeds.Udp;
         return Ports(need).All(port => firewall.Chain.Admits(need.Protocol, port, AdmitsClients));
 
@@ -195,7 +199,9 @@ internal static class FirewallRule
         );
     }
 
-    /// <param name="DefaultAction">The setting in the config, at which findings are reported. Never null if the chain blocks.</param>
+    /// <param name="DefaultAction">
+    /// The config's default ingress action; findings are reported at its location. Never null if the firewall blocks by default.
+    /// </param>
     private sealed record NodeFirewall(FirewallChain Chain, ConfigValue? DefaultAction, ReleaseVersion Talos)
     {
         public bool DropsReplies => !Chain.Blocks && Talos < s_firstToPassReplies;

@@ -13,7 +13,7 @@ internal static partial class KubernetesRules
     /// <summary>etcd has no config document of its own, so its empty kind matches no document.</summary>
     private static readonly KubernetesPart s_etcd = new("etcd", "", "cluster.etcd");
 
-    /// <summary>The flags that every known Talos version denies.</summary>
+    /// <summary>The component flags that every known Talos version denies in extraArgs.</summary>
     private static readonly (KubernetesPart Part, string Flags)[] s_denied =
     [
         (KubernetesPart.Kubelet, "bootstrap-kubeconfig cert-dir config container-runtime container-runtime-endpoint kubeconfig"),

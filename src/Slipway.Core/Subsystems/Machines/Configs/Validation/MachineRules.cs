@@ -12,7 +12,9 @@ internal static class MachineRules
     private const string Kind = "UnattendedInstallConfig";
     private const string MadeUp = "a generated name";
 
-    /// <summary>Uses the same text for every node, so that a mistake in a shared patch is reported only once.</summary>
+    /// <summary>
+    /// The expected value in findings about the install disk. It names no node, so that a mistake in a shared patch is reported only once.
+    /// </summary>
     private const string DiskOfSpec = "the node's disk in the spec";
 
     private static readonly string[] s_fileOperations = ["create", "append", "overwrite"];
@@ -50,7 +52,7 @@ internal static class MachineRules
         var disk = config.Find("machine.install.disk") is { } there && !there.IsNil() ? there : null;
         if (selector is null && disk is null)
         {
-            // A patch of this document removes the disk selector unless the patch repeats it.
+            // A patch of UnattendedInstallConfig removes the disk selector unless the patch repeats it.
             YamlNode?[] places =
             [
                 .. config.Documents.Where(document => document.Kind == Kind).SelectMany(document => document.Root.AllNodes),

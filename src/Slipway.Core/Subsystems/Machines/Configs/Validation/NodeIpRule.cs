@@ -42,8 +42,8 @@ internal static class NodeIpRule
     }
 
     /// <summary>
-    /// Warns about a lower address in the node's own network. A subnet filter cannot choose between two addresses of one network, so the
-    /// lower one wins even with privateCIDRs.
+    /// Warns if the node has a second, lower address in the same subnet as its spec address. A subnet filter cannot choose between the two,
+    /// so the kubelet uses the lower address even with privateCIDRs.
     /// </summary>
     private static void CheckSecondAddress(ValidationContext config, RenderRequest request, NodeNetwork network)
     {
@@ -69,7 +69,9 @@ internal static class NodeIpRule
         config.Add(warning with { IsAdvice = true });
     }
 
-    /// <summary>Describes the link that has, or may get, a lower address than the spec gives the node; otherwise null.</summary>
+    /// <summary>
+    /// Describes the link whose address is, or may become, lower than the node's address in the spec; null if there is none.
+    /// </summary>
     private static string? FindCompetingLink(NodeNetwork network, RenderRequest request)
     {
         var declared = request.Spec.NetworkOf(request.Node with { FinalNetwork = null });
@@ -91,7 +93,7 @@ internal static class NodeIpRule
             }
         }
 
-        // A selector may match the spec's own DHCP link.
+        // Ignore links chosen by a device selector if the spec declares a DHCP link, because the selector may match that same link.
         var others = network.Links.Where(link => !link.IsSelected || !declared.Links.Any(own => own.Dhcp4));
         var leased = others.FirstOrDefault(link => link.Dhcp4 && declared.Links.All(own => own.Name != link.Name));
         return declared.Links.Count > 0 && leased is not null ? $"may use the DHCP lease of {leased.Name}" : null;

@@ -50,7 +50,7 @@ internal static class PrerequisiteRules
 
     /// <summary>
     /// Warns about extension services that lack their config document. This is not an error, because the spec of a cluster that already
-    /// runs this way must still load. The preflight keeps further nodes from getting into that state.
+    /// runs this way must still load. A preflight check stops the problem from spreading to more nodes.
     /// </summary>
     public static void CheckServiceDocuments(ValidationContext config, RenderRequest request)
     {

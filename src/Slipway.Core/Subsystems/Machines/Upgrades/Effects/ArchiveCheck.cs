@@ -3,11 +3,14 @@ using Slipway.Core.Installers;
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>
-/// Refuses installers that are outdated, unusable or cannot be built here, before the run needs them halfway through. A pod or a
-/// colleague's checkout has no archives, so only those of nodes that the plan installs or upgrades are required.
+/// Rejects installers that are outdated, unusable or cannot be built here, so that the run does not fail halfway. Only nodes that the plan
+/// installs or upgrades need their archives, because the daemon's pod or a colleague's checkout may have none.
 /// </summary>
 /// <param name="approved">The approved plan; null if the run is not limited to one.</param>
-/// <param name="wipes">True before an operator's wipe, because the install that follows may be planned separately.</param>
+/// <param name="wipes">
+/// True if the operator is about to wipe nodes. These nodes need their archives too, because the install that follows may be planned
+/// separately.
+/// </param>
 internal sealed class ArchiveCheck(DesiredState desired, IFacts latest, IInstallerBuilder? builder, Plan? approved, bool wipes)
     : IPreflightCheck
 {

@@ -4,8 +4,8 @@ namespace Slipway.Core.Upgrades.Effects;
 internal sealed partial class NodeUpgrader
 {
     /// <summary>
-    /// Decides whether the installer must run. If it was already called in this boot and the image is not known to be written, first
-    /// reboots the node to find out.
+    /// Decides whether the installer must run. If it was already called since the node booted, and it is unknown whether the image was
+    /// written, this method first reboots the node to find out.
     /// </summary>
     /// <returns>False if the image is already written or running.</returns>
     private async Task<bool> NeedsInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
@@ -14,7 +14,7 @@ internal sealed partial class NodeUpgrader
         var mark = upgrade.Mark;
         if (await marks.ReadAsync(upgrade.Running, cancellationToken) is not { Progress: UpgradeProgress.AwaitsReboot } last)
         {
-            // An older Slipway release wrote no upgrade mark, so fall back to the upgrade record.
+            // Older Slipway releases wrote no upgrade mark on the Node, so fall back to the upgrade record in the state directory.
             return mark.BootId is null || latest.Local.Upgraded.GetValueOrDefault(node.Name) != new UpgradeRecord(mark.Image, mark.BootId);
         }
 

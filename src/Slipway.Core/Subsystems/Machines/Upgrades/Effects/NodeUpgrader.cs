@@ -153,7 +153,8 @@ internal sealed partial class NodeUpgrader(
     }
 
     /// <summary>
-    /// Upgrades a node up to Talos 1.12, where the call includes the reboot. The reboot shows whether a lost call has arrived.
+    /// Upgrades a node that runs Talos 1.12 or earlier, where the upgrade call includes the reboot. If the response is lost, a reboot shows
+    /// that the call arrived.
     /// </summary>
     private async Task WriteAndBootAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
@@ -242,7 +243,7 @@ internal sealed partial class NodeUpgrader(
                     LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
                 };
 
-        // Record the mark before the check, because only the mark identifies a custom image.
+        // Save the upgrade mark before the check, which needs it: a node does not report which custom image it runs.
         marks.Note(mark, seen);
         try
         {
@@ -397,7 +398,7 @@ internal sealed partial class NodeUpgrader(
     /// <summary>The state of one node's upgrade in progress.</summary>
     private sealed record Upgrade(NodeSpec Node, PlannedAction Action, NodeImage Image, UpgradeMark Mark, NodeObservation Before)
     {
-        /// <summary>The observation of the previous system in its latest boot.</summary>
+        /// <summary>The latest observation of the node while it still runs the previous system.</summary>
         public NodeObservation Running { get; set; } = Before;
 
         public PulledImage Pulled { get; set; }

@@ -2,7 +2,9 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Stores each node's <see cref="UpgradeMark"/> on its Node object and in the state directory.</summary>
+/// <summary>
+/// Stores each node's <see cref="UpgradeMark"/>, which tracks its last upgrade, on its Node object and in the state directory.
+/// </summary>
 internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, UpgradeFile file, FactStore latest, RunLog log)
 {
     private readonly Lock _gate = new();
@@ -74,7 +76,10 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
-    /// <summary>Writes the state directory's mark to a Node that an etcd restore has reverted, so that other checkouts see it.</summary>
+    /// <summary>
+    /// Writes the state directory's mark back to a Node that an etcd restore has reverted, so that runs from other state directories see
+    /// it.
+    /// </summary>
     public Task PublishAsync(NodeSpec node, CancellationToken cancellationToken) =>
         LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last
         && latest.Cluster.NodeFor(node) is { } known

@@ -6,7 +6,8 @@ internal sealed class OwnerCheck(DesiredState desired, IFacts latest, EffectReco
     public static OwnerCheck For(RunContext run) => new(run.Wanted, run.Facts, run.Effects, run.Options);
 
     /// <summary>
-    /// Returns no condition for a repair by the daemon or a run on selected nodes, because neither is responsible for Cilium's values.
+    /// Creates the condition that checks Cilium's values. Returns none for a repair by the daemon or a run on selected nodes, because
+    /// neither is responsible for these values.
     /// </summary>
     public IEnumerable<Condition> Create() =>
         latest.Cluster.Release?.Owner is not null && options.Supervisor is null && desired.Concerns(CiliumPlanner.Target)

@@ -24,7 +24,8 @@ public static class ReleaseComparison
         CancellationToken cancellationToken
     )
     {
-        // After a failed upgrade, the objects match no single revision. Another owner reconciles them against its own record.
+        // Skip a release that is not deployed, because its objects match no single revision. Also skip a release that another tool manages,
+        // because that tool reconciles the objects itself.
         if (release is not { Status: "deployed", Owner: null })
         {
             return ReleaseDrift.None;

@@ -28,7 +28,8 @@ internal sealed class RolloutFinisher(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Also check for nodes that the run excludes: Kubernetes needs almost a minute to mark an unreachable node as down.
+        // Also continue if the run excludes nodes: they may be down already, and Kubernetes needs almost a minute to mark an unreachable
+        // node as down.
         if (desired.LeftOut.Count == 0 && !status.HasDead)
         {
             return;
@@ -69,8 +70,8 @@ internal sealed class RolloutFinisher(
             .Where(set => !set.IsDone)
             .ToList();
 
-        // The operator tolerates a node that is down, so its pod stays there, and a replacement may be scheduled there too. A terminating
-        // operator pod keeps replacements off that node.
+        // First delete a cilium-operator pod on a node that is down. The pod tolerates that node's taints, so it is never evicted. While it
+        // is terminating, it keeps its replacement from being scheduled on the same node.
         _next = pods.Where(pod => pod.Name.StartsWith("cilium-operator-", StringComparison.Ordinal) && dead.Contains(pod.Node))
             .GroupBy(pod => pod.Node)
             .FirstOrDefault(onNode => !onNode.Any(pod => pod.IsTerminating))

@@ -8,7 +8,10 @@ namespace Slipway.Core.Filter.Effects;
 /// </summary>
 internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, EffectRecorder effects, RunClock clock)
 {
-    /// <summary>A restart may come before Talos has prepared the files.</summary>
+    /// <summary>
+    /// The maximum number of agent restarts. One may not be enough, because a restart can happen before Talos has prepared the settings
+    /// file.
+    /// </summary>
     private const int MaxRestarts = 3;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
@@ -35,8 +38,8 @@ internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, Effect
             );
         }
 
-        // Only a new load time proves a reload: the mode does not reveal a new rate limit or port, and a stopped agent leaves its last
-        // status behind.
+        // Only a new config load time proves that the agent reloaded. The mode alone does not reveal a new rate limit or port, and a
+        // stopped agent leaves its last status file behind.
         var mustReload = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
         var outdatedLoad = mustReload ? before.FilterAgent?.LoadedAt : null;
         var poll = new AgentPoll(fleet, effects, spec, node, mode, outdatedLoad, wasStopped: before.IsFilterStopped);

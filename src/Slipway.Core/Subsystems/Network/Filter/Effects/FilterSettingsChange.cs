@@ -4,9 +4,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// Changes only the packet filter's settings: each node gets its own live config back, with only the agent's file replaced. This takes no
-/// lock, because it is the emergency fix for a filter that drops too much. A run that started earlier may therefore still apply the
-/// previous mode.
+/// Changes only the packet filter's settings: each node is sent its live config, with only the agent's file replaced. This does not take
+/// the cluster's lock, because it is the emergency fix for a filter that drops too much. A run that started earlier may therefore still
+/// apply the previous mode.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilterSettingsChange

@@ -65,7 +65,7 @@ public sealed class EnforcementStop
         var started = run.Clock.Now;
         run.Log.Phase = PhaseIds.Cilium;
         var stopped = await EnforcementStop.For(run).RunAsync(openRpc, [], cancellationToken);
-        // Without this event, the next run would treat this run as interrupted.
+        // Report that the run has finished, or the next run would treat it as interrupted.
         run.Log.Report(
             new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, started.Age) { Time = run.Ports.Time.GetUtcNow() }
         );
@@ -133,8 +133,8 @@ public sealed class EnforcementStop
         _effects.StepAsync(node, "stop enforcing policies", async () =>
         {
             var interview = new AgentQueries(_kubernetes, agent, null);
-            // During a trial, only the host endpoint enforces. The agent-wide option is already enabled then, so setting it would have no
-            // effect.
+            // During an enforcement trial, only the host endpoint enforces policies. The agent-wide audit option is already enabled then,
+            // so the host endpoint must be switched separately.
             var own = (await interview.AskHostAsync(cancellationToken)).Value?.FirstOrDefault(endpoint => endpoint.IsHost);
             if (own is { JudgesIngress: true, IsAudit: false })
             {

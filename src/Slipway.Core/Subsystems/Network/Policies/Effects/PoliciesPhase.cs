@@ -70,7 +70,8 @@ internal sealed class PoliciesPhase(
     }
 
     /// <summary>
-    /// Saves the live policies for a rollback, even if none has changed, because rolling back the mode also needs the matching policies.
+    /// Saves the live policies for a rollback, even if none has changed, because rolling back the audit mode also needs the matching
+    /// policies.
     /// </summary>
     private async Task KeepAsync(CancellationToken cancellationToken)
     {

@@ -21,8 +21,8 @@ internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, 
             options.PolicyTimeout
         )
         {
-            // Without changes, only the last phase checks the agents, so that a stale agent on another node does not block a validator's
-            // start.
+            // If nothing changed, leave the check of the agents to the run's last phase, so that a stale agent on another node does not
+            // block a validator's start.
             Then = agents.HasChanges ? new([.. agents.CreateLoaded()], options.PolicyTimeout) : null,
         };
 

@@ -23,7 +23,9 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
     public bool IsWhole => chains.Values.All(chain => chain is not null);
 
-    /// <summary>The networks that firewall rules list explicitly. Their addresses cannot represent an unknown sender.</summary>
+    /// <summary>
+    /// The networks that firewall rules list explicitly. The simulation must not pick its unknown sender's address from them.
+    /// </summary>
     public IEnumerable<string> NamedNetworks =>
         Cidrs
             .ParseAll(chains.Values.SelectMany(chain => chain?.Rules ?? []).SelectMany(rule => rule.Subnets.Concat(rule.Except)).Distinct())

@@ -30,7 +30,7 @@ internal sealed class KubernetesPolicies(IReadOnlyList<Manifest> namespaces)
     private static JsonObject TranslatePort(JsonObject port)
     {
         var translated = port.DeepClone().AsObject();
-        // Without a protocol, Cilium's own policies match every protocol.
+        // Kubernetes defaults to TCP, whereas a Cilium policy without a protocol matches every protocol.
         translated["protocol"] ??= "TCP";
         return new JsonObject { ["ports"] = new JsonArray(translated) };
     }

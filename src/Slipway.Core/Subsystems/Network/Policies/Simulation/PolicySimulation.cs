@@ -204,7 +204,7 @@ public sealed class PolicySimulation
             _ => spec["endpointSelector"] is JsonObject pods && LabelMatch.SelectsSubject(pods, id.Namespace, end),
         };
 
-    /// <summary>A policy with rules for a direction enables default deny for that direction, unless it opts out.</summary>
+    /// <summary>True if the policy enables default deny for the direction: it has rules for that direction and does not opt out.</summary>
     private static bool EnablesDefaultDeny(JsonObject spec, Side side) =>
         (spec[side.Direction] is JsonArray { Count: > 0 } || spec[side.DenySection] is JsonArray { Count: > 0 })
         && (spec["enableDefaultDeny"] as JsonObject)?[side.Direction]?.GetValueKind() != JsonValueKind.False;
@@ -212,7 +212,7 @@ public sealed class PolicySimulation
     /// <summary>A connection as seen from <paramref name="Subject"/>: the source's egress, or the destination's ingress.</summary>
     private readonly record struct Side(NetworkEnd Subject, NetworkEnd Peer, bool IsIngress, int Port, Transport Transport)
     {
-        /// <summary>Also the name of the policy section with the allow rules.</summary>
+        /// <summary>The direction's name, which is also the name of the policy section with the allow rules.</summary>
         public string Direction => IsIngress ? "ingress" : "egress";
 
         public string DenySection => IsIngress ? "ingressDeny" : "egressDeny";

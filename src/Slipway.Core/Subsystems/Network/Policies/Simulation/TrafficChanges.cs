@@ -5,7 +5,9 @@ namespace Slipway.Core.Policies.Simulation;
 /// <summary>Traffic that a policy change allows or blocks, for peers named in the spec or the old policies.</summary>
 internal static class TrafficChanges
 {
-    /// <summary>Keeps the plan readable; 'slipway policy simulate' shows all traffic.</summary>
+    /// <summary>
+    /// The maximum number of changes to list, which keeps the plan readable. 'slipway policy simulate' shows all traffic.
+    /// </summary>
     private const int MaxListed = 6;
 
     /// <summary>Represents all DNS names that no policy lists.</summary>

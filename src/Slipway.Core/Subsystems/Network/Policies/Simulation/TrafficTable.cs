@@ -87,7 +87,8 @@ public static class TrafficTable
     }
 
     /// <summary>
-    /// Returns the most restrictive verdict among the range's first port, last port, and ports that Talos' firewall restricts.
+    /// Evaluates the range's first port, its last port, and the ports in between that Talos' firewall restricts. Returns the least
+    /// favorable verdict, where Unknown ranks above Dropped.
     /// </summary>
     private static PolicyVerdict Judge(PolicySimulation policies, NetworkEnd source, NetworkEnd target, TrafficPort port)
     {
@@ -103,7 +104,9 @@ public static class TrafficTable
             .. ClusterEnds.ValidatorPod(spec) is { } pod ? [pod] : (NetworkEnd[])[],
         ];
 
-    /// <summary>Omits Jupiter's pods, whose egress is restricted by DNS name.</summary>
+    /// <summary>
+    /// Lists the sources of egress to the internet. Jupiter's pods are omitted, because their egress is restricted by DNS name.
+    /// </summary>
     private static IEnumerable<NetworkEnd> EgressSources(ClusterSpec spec, PolicySimulation policies) =>
         Protected(spec, policies).Where(end => end.Name != ClusterEnds.JupiterPod(spec).Name);
 
