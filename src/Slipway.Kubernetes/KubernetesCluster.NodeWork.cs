@@ -12,7 +12,8 @@ namespace Slipway.Kubernetes;
 internal sealed partial class KubernetesCluster
 {
     /// <summary>
-    /// Maximum number of retries after conflicts. Kubelets update their node's status every few seconds, so a few conflicts are normal.
+    /// The maximum number of attempts to patch a node. Kubelets update their node's status every few seconds, so a few conflicts are
+    /// normal.
     /// </summary>
     private const int PatchAttempts = 12;
 
@@ -103,8 +104,8 @@ internal sealed partial class KubernetesCluster
 
     private static CordonDecision DecideCordon(JsonObject live)
     {
-        // Talos would remove its own cordon during the drain. Remove it first, because Slipway becomes the field's manager only by changing
-        // the field.
+        // Talos would remove its own cordon during the drain. Uncordon first and then cordon again, because Slipway becomes the field's
+        // manager only by changing the field.
         if (KubernetesObjects.IsCordonedByTalos(live))
         {
             return new(CordonOutcome.Foreign, NodePatch(mark: null, unschedulable: null), LiftsTalosCordon: true);

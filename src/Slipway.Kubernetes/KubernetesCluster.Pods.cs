@@ -65,7 +65,7 @@ internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
 
     public async Task EndAsync(ManifestId pod, CancellationToken cancellationToken)
     {
-        // Never 0: the API server would then forget the pod while it may still run.
+        // Never use a grace period of 0, because the API server would then remove the pod object while its containers may still run.
         var path = $"{PathOf(new ClusterPod(pod.Namespace, pod.Name, "", "", Ready: false))}?gracePeriodSeconds=1";
         var answer = await api.WriteAsync(HttpMethod.Delete, path, null, cancellationToken);
         if (!answer.IsSuccess && answer.Status != HttpStatusCode.NotFound)

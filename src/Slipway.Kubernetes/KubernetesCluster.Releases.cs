@@ -6,7 +6,7 @@ namespace Slipway.Kubernetes;
 /// <content>Reads helm's releases from its Secrets, so that a check of the cluster starts no process.</content>
 internal sealed partial class KubernetesCluster
 {
-    /// <summary>Each Secret of a release holds the whole chart, so lists leave the data out.</summary>
+    /// <summary>The Accept header that lists only metadata. Each Secret of a release holds the whole chart, so its data is large.</summary>
     private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     public async Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken)

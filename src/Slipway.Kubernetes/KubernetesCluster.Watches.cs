@@ -21,8 +21,8 @@ internal sealed partial class KubernetesCluster
             yield break;
         }
 
-        // Metadata is enough to detect every edit, and avoids transferring the data of Secrets. Only for Nodes does part of the status
-        // matter.
+        // Metadata is enough to detect every edit, and avoids transferring the data of Secrets. Nodes are read in full, because part of
+        // their status matters.
         var isNode = objects is { ApiVersion: "v1", Kind: "Node" };
         var (acceptList, acceptOne) = isNode ? (KubernetesApiClient.Json, KubernetesApiClient.Json) : (MetadataOnly, OneMetadataOnly);
         Func<JsonObject, string> describe = isNode ? DescribeNode : DescribeObject;

@@ -16,6 +16,6 @@ internal static class KubernetesDeadlines
 
     public static readonly TimeSpan Ping = TimeSpan.FromSeconds(15);
 
-    /// <summary>Admission webhooks may take up to 30 seconds each by themselves.</summary>
+    /// <summary>The timeout for a write. It is long, because an admission webhook alone may take up to 30 seconds.</summary>
     public static readonly TimeSpan Write = TimeSpan.FromSeconds(40);
 }

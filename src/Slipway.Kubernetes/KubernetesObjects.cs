@@ -24,7 +24,10 @@ internal static class KubernetesObjects
     /// <summary>The annotation with a JSON list of the taint keys that Talos manages from the machine config.</summary>
     public const string TalosTaints = "talos.dev/owned-taints";
 
-    /// <summary>Two days, the maximum of --drain-timeout. The limit keeps a pod from blocking a run forever.</summary>
+    /// <summary>
+    /// The longest pod grace period that is honored: two days, the maximum of --drain-timeout. The limit keeps a pod from blocking a run
+    /// forever.
+    /// </summary>
     private const long LongestGraceSeconds = 2 * 24 * 60 * 60;
 
     public static KubernetesNode Node(JsonObject node)

@@ -6,8 +6,8 @@ using Slipway.Core.Ports;
 namespace Slipway.Kubernetes;
 
 /// <summary>
-/// Handles server-side apply conflicts. For objects created by Slipway the fields are overwritten (only those in the spec; others keep
-/// their owners). Objects created by others are not changed.
+/// Handles server-side apply conflicts. In an object that Slipway created, the fields that Slipway applies are overwritten, and all other
+/// fields keep their owners. Objects created by others are not changed.
 /// </summary>
 internal static class ServerSideApply
 {

@@ -1,8 +1,8 @@
 namespace Slipway.Extension.Checking;
 
 /// <summary>
-/// Limits for checking an image, against archive bombs. Real extensions are much smaller: the largest, with a graphics driver, unpacks to
-/// 800 MB.
+/// Limits for checking an image, which protect against archive bombs. Real extensions are much smaller: the largest, with a graphics
+/// driver, unpacks to 800 MB.
 /// </summary>
 public sealed record CheckLimits
 {

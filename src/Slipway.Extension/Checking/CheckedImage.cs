@@ -5,7 +5,7 @@ namespace Slipway.Extension.Checking;
 /// <summary>Properties of one image in a layout, valid or not.</summary>
 public sealed record CheckedImage
 {
-    /// <summary><c>linux/amd64</c></summary>
+    /// <summary>The image's platform, such as <c>linux/amd64</c>.</summary>
     public required string Platform { get; init; }
 
     /// <summary>Digest of the image's manifest, for pinned references.</summary>

@@ -143,7 +143,10 @@ internal static class PathRules
 {
     private const UnixFileMode SetIds = UnixFileMode.SetUser | UnixFileMode.SetGroup;
 
-    /// <summary>Stricter than Talos, which only compares path prefixes: it accepts <c>/usr/localx</c>, but nodes do not mount it.</summary>
+    /// <summary>
+    /// The paths that an extension may add. Like Talos, the check compares only prefixes, so it accepts <c>/usr/localx</c> although nodes
+    /// do not mount that.
+    /// </summary>
     private static readonly string[] s_allowed =
     [
         "/etc/cri/conf.d",

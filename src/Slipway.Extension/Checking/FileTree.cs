@@ -10,7 +10,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
 
     private readonly Dictionary<string, TreeEntry> _entries = new(StringComparer.Ordinal);
 
-    // Sorted, so that the contents of a folder are found quickly: a malicious archive may need that 100,000 times.
+    // Sorted, so that a folder's contents are found quickly. A malicious archive may cause 100,000 such lookups.
     private readonly SortedSet<string> _paths = new(StringComparer.Ordinal);
     private int _seen;
 

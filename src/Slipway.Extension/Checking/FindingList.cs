@@ -3,7 +3,9 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Extension.Checking;
 
-/// <summary>Findings about one image. Limited in number, because a malicious archive could cause a million of them.</summary>
+/// <summary>
+/// Collects the findings about one image. Their number is limited, because a malicious archive could cause a million of them.
+/// </summary>
 internal sealed class FindingList(string image)
 {
     private const int Max = 200;

@@ -16,7 +16,7 @@ internal sealed class TarScanner(Stream stream)
     private long _left;
     private int _padding;
 
-    /// <summary>Returns the next entry, or null at the end. Skips unread content of the last one.</summary>
+    /// <summary>Returns the next entry, or null at the end. Skips any unread content of the previous entry.</summary>
     /// <exception cref="InvalidDataException">The archive is damaged, truncated or not a tar file.</exception>
     public TarItem? Next()
     {
@@ -176,7 +176,9 @@ internal sealed class TarScanner(Stream stream)
         return Encoding.UTF8.GetString(end < 0 ? field : field[..end]);
     }
 
-    /// <summary>Octal digits; or, with the highest bit set, a big-endian number as GNU writes large ones.</summary>
+    /// <summary>
+    /// Parses a numeric header field: octal digits or, if the highest bit is set, GNU tar's big-endian format for large numbers.
+    /// </summary>
     private static long Number(ReadOnlySpan<byte> field)
     {
         var value = 0L;

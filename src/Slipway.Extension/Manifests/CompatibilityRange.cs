@@ -54,7 +54,9 @@ public sealed partial class CompatibilityRange
         return true;
     }
 
-    /// <summary>Talos ignores the pre-release part of its version: 1.14.0-rc.1 is treated as 1.14.0.</summary>
+    /// <summary>
+    /// True if the Talos version is in the range. As in Talos, the pre-release part is ignored: 1.14.0-rc.1 is treated as 1.14.0.
+    /// </summary>
     public bool Holds(ReleaseVersion talos)
     {
         var core = talos with { PreRelease = "" };

@@ -4,7 +4,8 @@ using Slipway.Core.Files;
 namespace Slipway.Extension.Oci;
 
 /// <summary>
-/// Writes an image to disk, as a layout folder or a .tar file. Replaces only existing images, and only when the new one is complete.
+/// Writes an image to disk, as a layout folder or a .tar file. An existing .tar file or layout folder is replaced once the new image is
+/// complete. A folder with other content is never overwritten.
 /// </summary>
 public static class LayoutWriter
 {

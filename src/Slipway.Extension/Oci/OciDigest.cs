@@ -12,7 +12,7 @@ internal static class OciDigest
 
     public static string Text(ReadOnlySpan<byte> hash) => Prefix + Convert.ToHexStringLower(hash);
 
-    /// <summary>The 64 hexadecimal digits, validated, so that they are safe in a file path.</summary>
+    /// <summary>Extracts the 64 hexadecimal digits of a digest. They are validated, so that they are safe in a file path.</summary>
     public static bool TryHex(string? digest, [NotNullWhen(true)] out string? hex)
     {
         hex = digest is not null && digest.StartsWith(Prefix, StringComparison.Ordinal) ? digest[Prefix.Length..] : null;

@@ -84,7 +84,7 @@ public static class DockerConfig
     private static Sensitive? Text(JsonElement entry, string name) =>
         entry.TryGetProperty(name, out var value) && value.GetString() is { Length: > 0 } text ? new Sensitive(text) : null;
 
-    /// <summary>Old entries are written as URLs: <c>https://registry.example/v1/</c>.</summary>
+    /// <summary>Returns the host of a key in 'auths'. Old keys are written as URLs, such as <c>https://registry.example/v1/</c>.</summary>
     private static string HostOf(string key)
     {
         var start = key.IndexOf("://", StringComparison.Ordinal);

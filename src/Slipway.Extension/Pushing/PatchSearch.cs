@@ -11,7 +11,10 @@ namespace Slipway.Extension.Pushing;
 /// <param name="Prefix">The text before the version number in a tag.</param>
 internal sealed record PatchSearch(string Registry, string Repository, string Prefix)
 {
-    /// <summary>No minor version has had this many patch releases. A registry that reports more is accepting every tag.</summary>
+    /// <summary>
+    /// The maximum number of patch releases to probe. No minor version has had this many, so a registry that has them all must be accepting
+    /// every tag.
+    /// </summary>
     private const int MaxPatches = 40;
 
     /// <summary>How many patch releases above the missing one to search, because a mirror may have only a single patch release.</summary>

@@ -14,7 +14,7 @@ namespace Slipway.Extension.Pushing;
 /// <param name="http">HTTP client; its timeout must allow the slowest upload.</param>
 public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredential?> credentials)
 {
-    /// <summary>Enough for an installer's layer of 100 MB at 2 Mbit/s.</summary>
+    /// <summary>The HTTP timeout. It is enough to upload an installer's layer of 100 MB at 2 Mbit/s.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
@@ -66,7 +66,9 @@ internal sealed class LayoutPush(ILayoutSource source, RegistrySession session, 
     private int _present;
     private long _bytes;
 
-    /// <summary>Tags the manifest of a single image, or the index of several.</summary>
+    /// <summary>
+    /// Pushes the layout's images. The tag goes on the manifest if there is one image, and on the index if there are several.
+    /// </summary>
     public async Task<PushResult> RunAsync(string tag, CancellationToken cancellationToken)
     {
         var bytes = await BytesAsync(LayoutFiles.Index, cancellationToken);
@@ -209,7 +211,9 @@ internal sealed class LayoutPush(ILayoutSource source, RegistrySession session, 
         };
     }
 
-    /// <summary>The error codes in the body (distribution-spec, errors). Only codes, because other text may contain secrets.</summary>
+    /// <summary>
+    /// Returns the error codes in the response body (distribution-spec, errors). Other text is left out, because it may contain secrets.
+    /// </summary>
     private static async Task<string?> ReasonAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         try

@@ -15,7 +15,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
 {
     private AuthenticationHeaderValue? _authorization;
 
-    /// <summary>Uses http for registries on localhost, as docker does.</summary>
+    /// <summary>The base URL of the registry's API. It uses plain HTTP for registries on localhost, as Docker does.</summary>
     public Uri Root { get; } = new($"{(IsThisMachine(HostOf(registry)) ? "http" : "https")}://{ApiHost(registry)}/v2/");
 
     /// <summary>
@@ -41,7 +41,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
     {
         using (request)
         {
-            // Redirected uploads go to a storage whose URL already contains a signature.
+            // Send credentials only to the registry itself. Redirected uploads go to a storage URL that already contains a signature.
             request.Headers.Authorization =
                 request.RequestUri!.GetLeftPart(UriPartial.Authority) == Root.GetLeftPart(UriPartial.Authority) ? _authorization : null;
             return await CallAsync(request, cancellationToken);

@@ -6,12 +6,12 @@ public sealed record ServiceDefinition
     /// <summary>Name without the prefix <c>ext-</c> of the Talos service.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Relative to <c>/usr/local/lib/containers/NAME</c>.</summary>
+    /// <summary>The program to run, relative to <c>/usr/local/lib/containers/NAME</c>.</summary>
     public required string Entrypoint { get; init; }
 
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary><c>KEY=value</c></summary>
+    /// <summary>The environment variables, each as <c>KEY=value</c>.</summary>
     public IReadOnlyList<string> Environment { get; init; } = [];
 
     public IReadOnlyList<ServiceMount> Mounts { get; init; } = [];
@@ -20,7 +20,7 @@ public sealed record ServiceDefinition
 
     public bool WriteableSysfs { get; init; }
 
-    /// <summary>Null uses the container runtime's default.</summary>
+    /// <summary>The paths that the container's security settings restrict; null uses the container runtime's default.</summary>
     public IReadOnlyList<string>? MaskedPaths { get; init; }
 
     /// <inheritdoc cref="MaskedPaths"/>

@@ -57,7 +57,8 @@ public sealed partial class HelmCli(string? program, string workFolder, TimeProv
     {
         var fallback = await FindFallbackAsync(target.Access, cancellationToken);
         TemporarySecretFile.DeleteAbandoned(workFolder, Kubeconfig);
-        // Always generate the kubeconfig, because helm would run any program that another one names. It grants administrator rights.
+        // Always generate the kubeconfig, because a user's kubeconfig can name a program that helm would run. The file grants administrator
+        // rights.
         using var kubeconfig = TemporarySecretFile.Create(workFolder, Kubeconfig, target.Access.ToKubeconfig());
         return await Helm.RunAsync(
             [.. arguments, "--namespace", target.Namespace, "--kubeconfig", kubeconfig.Path, .. fallback],

@@ -59,7 +59,7 @@ internal static partial class HelmErrors
         var (reason, hint, _) = s_signs.FirstOrDefault(sign =>
             sign.Signs.Any(text => result.Errors.Contains(text, StringComparison.OrdinalIgnoreCase))
         );
-        // Check first: a failed chart download has the same messages as an unreachable cluster.
+        // This overrides the match above, because a failed chart download has the same messages as an unreachable cluster.
         if (s_fetching.IsMatch(result.Errors))
         {
             reason = FailureReason.Helm;

@@ -7,7 +7,7 @@ public static class HelmLocator
 {
     public const string Variable = "SLIPWAY_HELM";
 
-    /// <summary>An absolute path.</summary>
+    /// <summary>Returns the absolute path of the helm program.</summary>
     /// <exception cref="SlipwayException">helm was not found (Helm), or SLIPWAY_HELM names a missing file (BadInput).</exception>
     public static string Find() => Find(Environment.GetEnvironmentVariable, AppContext.BaseDirectory);
 

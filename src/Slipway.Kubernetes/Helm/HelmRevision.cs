@@ -4,10 +4,10 @@ using Slipway.Core.Policies;
 
 namespace Slipway.Kubernetes.Helm;
 
-/// <summary>One revision of a release, by name and labels of its Secret (helm: pkg/storage/driver/secrets.go).</summary>
+/// <summary>One revision of a release, read from the name and labels of its Secret (helm: pkg/storage/driver/secrets.go).</summary>
 internal sealed record HelmRevision(ManifestId Secret, int Revision, string Status)
 {
-    /// <summary>True when the revision was active, so that helm can roll back to it.</summary>
+    /// <summary>True if the revision is or once was deployed, so that helm can roll back to it.</summary>
     public bool WasDeployed => Status is "deployed" or "superseded";
 
     /// <exception cref="Core.Failures.SlipwayException">The Secret's name does not end with a revision number (Helm).</exception>

@@ -12,7 +12,7 @@ namespace Slipway.Kubernetes.Helm;
 /// <param name="workFolder">Folder that only this user can write to.</param>
 internal sealed class PinnedChart(HelmProcess helm, string workFolder)
 {
-    /// <summary>Maximum size: a hundred times that of Cilium's chart.</summary>
+    /// <summary>The maximum size of a chart in bytes, which is a hundred times the size of Cilium's chart.</summary>
     public const int Largest = 32 * 1024 * 1024;
 
     private static readonly TimeSpan s_fetch = TimeSpan.FromMinutes(1);

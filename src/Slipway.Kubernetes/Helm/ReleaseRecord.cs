@@ -22,7 +22,7 @@ internal static class ReleaseRecord
 
     private const string SecretType = "helm.sh/release.v1";
 
-    /// <summary>A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
+    /// <summary>The maximum unpacked size of a record. A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
     private const int MaxBytes = 16 << 20;
 
     /// <summary>Limits the size of the values, because comparing them takes far more memory than their text.</summary>

@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Comparing;
 
-/// <summary>A value on one line for a diff, redacted.</summary>
+/// <summary>Formats a value for a diff, redacted and on one line.</summary>
 internal static class DiffValueFormatter
 {
     private const int Longest = 120;

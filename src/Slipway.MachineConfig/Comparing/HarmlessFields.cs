@@ -3,11 +3,12 @@ using System.Collections.Frozen;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// The names of fields whose text is never secret. A missing name only masks a harmless value, but a wrong name leaks a secret.
+/// The names of fields whose text is never secret. Add names with care: an omitted name only masks a harmless value, but a wrong entry
+/// leaks a secret.
 /// </summary>
 internal static class HarmlessFields
 {
-    /// <summary>Fields of Talos' own structs: names, places, hardware, addresses, modes.</summary>
+    /// <summary>The harmless text fields of Talos' structs, such as names, paths, hardware IDs, addresses and modes.</summary>
     private static readonly FrozenSet<string> s_texts = Split(
         """
         apiVersion kind name type version image hostname hostnames aliases clusterName dnsDomain domains searchDomains tlsServerName auto
@@ -22,10 +23,10 @@ internal static class HarmlessFields
         """
     );
 
-    /// <summary>Maps of strings with user-chosen keys.</summary>
+    /// <summary>The string maps with user-chosen keys whose values are harmless.</summary>
     private static readonly FrozenSet<string> s_maps = Split("sysctls sysfs params nodeLabels labels nodeTaints taints");
 
-    /// <summary>Fields of Kubernetes' own configurations and of Cilium's values.</summary>
+    /// <summary>The harmless fields of untyped values: Kubernetes component configurations and Cilium's helm values.</summary>
     private static readonly FrozenSet<string> s_untyped = Split(
         """
         apiVersion kind name namespace type mode image repository tag digest pullPolicy imagePullPolicy level feature-gates

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Comparing;
 /// <summary>Recognizes text that is harmless because of its form, in any field.</summary>
 internal static partial class HarmlessText
 {
-    /// <summary>Longer numbers could be keys.</summary>
+    /// <summary>The maximum length of a number that is shown. A longer number could be a secret key.</summary>
     private const int LongestNumber = 15;
 
     /// <summary>True for an unquoted boolean or short number.</summary>
@@ -21,11 +21,11 @@ internal static partial class HarmlessText
             _ => false,
         };
 
-    /// <summary>A number, a boolean, an address or range, a size, a duration, a list of CPUs or ports, a version.</summary>
+    /// <summary>True for a number, a boolean, an IP address or range, a size, a duration, a list of CPUs or ports, or a version.</summary>
     /// <remarks>URLs count if they have only an IP address and a port, because a DNS name or a path may contain a key.</remarks>
     public static bool IsPlain(string text) => text.Length <= 64 && (PlainPattern().IsMatch(text) || AddressUrlsPattern().IsMatch(text));
 
-    /// <summary>True for a short, simple value such as non-string types have.</summary>
+    /// <summary>True for short text with only the characters that non-string types, such as enumerations and durations, use.</summary>
     public static bool IsWord(string text) => text.Length <= 64 && WordPattern().IsMatch(text);
 
     /// <summary>True for a kernel argument without a value, which is written in lower case.</summary>

@@ -42,7 +42,7 @@ internal static class UnmovedSettings
         var values = new HashSet<string>(StringComparer.Ordinal);
         foreach (var changed in side)
         {
-            // A document's kind and name correspond to settings in v1alpha1.
+            // A document's kind and name count as values too, because v1alpha1 expresses them as settings.
             if (!changed.Change.IsInLegacyDocument)
             {
                 values.Add(changed.Change.DocumentKind);

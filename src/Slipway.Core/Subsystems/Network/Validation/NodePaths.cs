@@ -24,7 +24,7 @@ internal sealed record NodePath(PathEnd From, PathEnd To)
 
     public IReadOnlyList<string> Names => [From.Node.Name, To.Node.Name];
 
-    /// <summary>A sentence for a path that is not on one L2 network.</summary>
+    /// <summary>Describes, for messages, that the two ends are not on one L2 network.</summary>
     public string ThroughRouter =>
         Gateway is null ? $"{From} and {To} are not on one L2 network" : $"{From} reaches {To} through the router {Gateway}";
 }

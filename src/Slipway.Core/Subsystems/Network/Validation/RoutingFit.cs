@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Fit;
 
 /// <summary>Checks Cilium's routing mode against the network paths between the nodes. Each rule reports only its first match.</summary>
-/// <param name="values">The user's own chart values.</param>
+/// <param name="values">The helm values that the user set in the spec.</param>
 internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting routing, ValueReader values)
 {
     private const string TunnelKey = "network.tunnel";
@@ -26,7 +26,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
     private IEnumerable<NodePath> Routed => Paths.Where(path => paths.IsRouted(path) == true);
 
-    /// <summary>KubeSpan puts all traffic between nodes into WireGuard, and does its own routing.</summary>
+    /// <summary>True if all nodes use KubeSpan, which sends all traffic between nodes through WireGuard and does its own routing.</summary>
     private bool HasKubeSpan => paths.Nodes.All(entry => entry.Network.HasKubeSpan);
 
     private bool NeedsSharedL2 => routing.HasDirectRoutes && !values.Flag("directRoutingSkipUnreachable");
@@ -343,7 +343,9 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             )
             : null;
 
-    /// <summary>Also accepts a loopback address, which a node has on its link during a rehearsal.</summary>
+    /// <summary>
+    /// True for a global or loopback address. Loopback counts because the simulated nodes of a rehearsal have such addresses.
+    /// </summary>
     private static bool IsUsable(Cidr own) => own.IsGlobal || IPAddress.IsLoopback(own.Address);
 
     /// <summary>

@@ -19,7 +19,7 @@ internal sealed record UnassignedEndpoint(IPAddress Address, bool IsOnLink)
     {
         var leaseHolder = FindLeaseHolder(spec);
         var target = NodeEndpoints.FindAlternative(spec, observed) ?? leaseHolder ?? spec.ControlPlanes.First();
-        // The DHCP server may lease this address again, so it must not become a virtual IP.
+        // The address of a node in maintenance mode is a DHCP lease that may be handed out again, so never suggest it as a virtual IP.
         return leaseHolder is null
             ? NodeEndpoints.SuggestMove(target, "if the address was a control plane's, ").After(Fix)
             : NodeEndpoints.SuggestMove(target, $"{Address} is only the maintenanceAddress of {leaseHolder.Name}: ");
@@ -60,7 +60,7 @@ internal sealed record UnassignedEndpoint(IPAddress Address, bool IsOnLink)
     public static IEnumerable<Cidr> Addresses(NodeObservation? seen) =>
         (seen?.Links ?? []).SelectMany(link => link.Addresses).Select(NetworkSettings.ParseRange).OfType<Cidr>();
 
-    /// <summary>True if a config or patch runs kube-vip or keepalived, which assign addresses to the node.</summary>
+    /// <summary>True if a config or patch mentions kube-vip or keepalived, which manage a virtual IP themselves.</summary>
     public static bool RunsOwnFailover(string config) =>
         config
             .Split('\n')

@@ -7,7 +7,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Cilium;
 
 /// <param name="Path">In dotted form, such as <c>bpf.masquerade</c>.</param>
-/// <param name="FromSpec">True for a value from <c>cilium.values</c>, which wins over Slipway's own.</param>
+/// <param name="FromSpec">True for a value from <c>cilium.values</c>, which overrides the value that Slipway generates.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ExplainedValue(string Path, JsonNode? Value, string Reason, bool FromSpec);
 
@@ -40,12 +40,12 @@ public sealed class ExplainedValues
         }
     }
 
-    /// <summary>The tree for helm.</summary>
+    /// <summary>The complete value tree that is passed to helm.</summary>
     public JsonObject Tree => _values;
 
     public IReadOnlyList<ExplainedValue> All => [.. _byPath.Values];
 
-    /// <summary>Values for <c>helm --values</c>, with a comment above each.</summary>
+    /// <summary>Formats the values as YAML for <c>helm --values</c>, with each value's reason in a comment above it.</summary>
     public string ToYaml()
     {
         var yaml = ValuesYaml.Write(_values);
@@ -66,7 +66,7 @@ public sealed class ExplainedValues
         return lines.ToString();
     }
 
-    /// <summary>All values that are no maps, in the order of the tree.</summary>
+    /// <summary>Returns the leaves of the tree in order. An empty map counts as a leaf.</summary>
     private static IEnumerable<(string Path, JsonNode? Value)> Leaves(string prefix, JsonObject map) =>
         map.SelectMany(entry =>
             entry.Value is JsonObject { Count: > 0 } inner

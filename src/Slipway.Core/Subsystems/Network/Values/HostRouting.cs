@@ -1,11 +1,13 @@
 namespace Slipway.Core.Cilium;
 
-/// <summary>Whether packets between pods and the NIC skip the kernel's stack: Cilium's eBPF host routing.</summary>
+/// <summary>
+/// Decides whether to use Cilium's eBPF host routing, in which packets between pods and the NIC bypass the kernel's network stack.
+/// </summary>
 internal static class HostRouting
 {
     public const string Legacy = "bpf/hostLegacyRouting";
 
-    /// <summary>Whether CoreDNS asks a node's own resolver: see talos-patches/40-host-dns.yaml.</summary>
+    /// <summary>True if CoreDNS forwards queries to the host DNS resolver of any node. See talos-patches/40-host-dns.yaml.</summary>
     public static bool ForwardsDns(ClusterSpec spec) => spec.Nodes.Any(node => HostDns.ServesPods(spec, node));
 
     public static ChartValue Choose(ClusterSpec spec)

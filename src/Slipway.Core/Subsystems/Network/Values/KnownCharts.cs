@@ -6,7 +6,7 @@ namespace Slipway.Core.Cilium;
 /// </summary>
 internal static class KnownCharts
 {
-    /// <summary>Oldest first.</summary>
+    /// <summary>The keys of all known charts, oldest first.</summary>
     public static IReadOnlyList<ValueKeys> All { get; } = Load();
 
     /// <summary>Returns the keys of this minor version, or of the nearest known version.</summary>

@@ -26,7 +26,7 @@ internal sealed class LabelFilter
     /// <summary>True if the list has an inclusive pattern. Cilium then drops all labels that no pattern matches.</summary>
     public bool IsInclusive { get; }
 
-    /// <summary>The labels that a policy selects by, without their source.</summary>
+    /// <summary>Returns the label keys in a policy's matchLabels selectors, without a source prefix such as <c>k8s:</c>.</summary>
     public static IEnumerable<string> Selected(JsonNode? policy) =>
         policy switch
         {

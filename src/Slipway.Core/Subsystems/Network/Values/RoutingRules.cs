@@ -284,7 +284,10 @@ internal static class RoutingRules
         }
     }
 
-    /// <summary>Cilium delivers IPIP packets to pods from 1.20 on (cilium/cilium#46103), with native routing only (#46427).</summary>
+    /// <summary>
+    /// Checks DSR with IPIP dispatch. Cilium delivers IPIP packets to pods only from 1.20 on (cilium/cilium#46103), and only with native
+    /// routing (#46427).
+    /// </summary>
     private static void IpipDispatch(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         const string path = "loadBalancer/dsrDispatch";

@@ -28,7 +28,10 @@ internal sealed class ValueFindings(
     public void Error(string path, string message, string? expected = null, string? hint = null) =>
         Add(_worst, path, message, expected, hint);
 
-    /// <summary>Reports a value that helm would ignore. It does not harm a running cluster.</summary>
+    /// <summary>
+    /// Reports a value that helm would ignore. Such a value cannot harm a running cluster, so the error blocks only runs that change
+    /// Cilium.
+    /// </summary>
     public void Ignored(string path, string message, string? hint)
     {
         var own = new List<Diagnostic>();

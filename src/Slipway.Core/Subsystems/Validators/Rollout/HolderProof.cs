@@ -5,7 +5,10 @@ namespace Slipway.Core.Validators;
 /// </summary>
 internal sealed class HolderProof(TimeSpan trialTime)
 {
-    /// <summary>The trial waits for a leader slot within this many slots of its start, which is 40 to 80 seconds.</summary>
+    /// <summary>
+    /// If the holder's next leader slot is at most this many slots (40 to 80 seconds) after the trial's start, the trial waits for its
+    /// block.
+    /// </summary>
     private const int NearSlots = 200;
 
     private const int LeaderWindow = 4;
@@ -97,7 +100,7 @@ internal sealed class HolderProof(TimeSpan trialTime)
         _counts++;
     }
 
-    /// <summary>Discards the most recent part of the proof, because the client may have crashed.</summary>
+    /// <summary>Discards the last 30 seconds of voting time and the block counts, because the client may have crashed.</summary>
     public void Restart()
     {
         _worked = _worked > s_doubted ? _worked - s_doubted : TimeSpan.Zero;

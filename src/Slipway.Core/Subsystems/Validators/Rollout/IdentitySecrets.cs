@@ -16,7 +16,10 @@ internal static class IdentitySecrets
                 .On(TargetKind.KubernetesObject),
         ];
 
-    /// <summary>Plans the first holders as if the given keys were stored already, so that one approval covers both steps.</summary>
+    /// <summary>
+    /// Plans which node first gets each staked identity, as if the given keys were already stored. One approval then covers both the Secret
+    /// and that assignment.
+    /// </summary>
     public static IReadOnlyList<PlannedAction> PlanHolders(DesiredState desired, ObservedState observed)
     {
         var pairs = ValidatorPlanner.Pairs(desired, observed).Select(one => one.Pair with { HasSecret = !IsMissing(desired, one.Pair) });

@@ -6,8 +6,8 @@ namespace Slipway.Core.Validators;
 internal static class RestoredValidators
 {
     /// <summary>
-    /// Returns the saved StatefulSet, relabeled with the validator's name in the current spec. The name selects the ConfigMap that revokes
-    /// previous holders, and switches write only the ConfigMap with that name.
+    /// Returns the saved StatefulSet, changed to use the validator's name in the current spec. The pod must mount the ConfigMap with that
+    /// name, because switches write only that ConfigMap to revoke previous holders.
     /// </summary>
     /// <returns>
     /// Null if no copy was saved, or if the copy has another vote account, because its pod would then ignore the holder record.

@@ -2,7 +2,8 @@ namespace Slipway.Core.Validators;
 
 /// <summary>
 /// Plans the validators in the spec. Existing StatefulSets are updated before any node changes, so that a reboot also starts the new pod.
-/// New StatefulSets, the remaining restarts and the first holder come at the end. A run on selected nodes changes no validator.
+/// At the end of the run, new StatefulSets are created, the remaining pods are restarted, and unassigned identities get a holder. A run on
+/// selected nodes changes no validator.
 /// </summary>
 internal static class ValidatorPlanner
 {
@@ -45,7 +46,9 @@ internal static class ValidatorPlanner
             },
         ];
 
-    /// <summary>Plans the first holder of a validator that is new, or whose holder has lost its ledger disk.</summary>
+    /// <summary>
+    /// Plans to give the staked identity to a node, for a validator that is new or whose holder has lost its ledger disk.
+    /// </summary>
     public static IReadOnlyList<PlannedAction> GiveIdentity(DesiredState desired, ObservedState observed) =>
         [
             .. from one in Pairs(desired, observed)
@@ -171,7 +174,7 @@ internal static class ValidatorPlanner
             return false;
         }
 
-        // The recorded holder counts until it is seen to run with another key.
+        // Assume that the recorded holder still has the identity until it is seen to run with another key.
         if (pair.Recorded is { } recorded && (recorded.Identity is null || pair.Identity is null))
         {
             return false;

@@ -1,9 +1,8 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Decides whether a validator client has caught up; Scripts/ready.sh uses the same rule. The client's own ledger is not enough: for 5 to
-/// 10 seconds after a start, the client receives only repaired shreds, so its newest shred is as old as its replay and getHealth returns
-/// "ok".
+/// Decides whether a validator client has caught up; Scripts/ready.sh uses the same rule. The client's ledger alone cannot show this. For 5
+/// to 10 seconds after a start, the client receives only old shreds through repair, so it seems to have no lag and getHealth returns "ok".
 /// </summary>
 internal static class CatchUp
 {
@@ -19,7 +18,8 @@ internal static class CatchUp
     public const int HealthyBehind = 128;
 
     /// <summary>
-    /// The maximum number of skipped slots between a client's last block and the block that it lacks: the slots of two absent leaders.
+    /// The maximum number of skipped slots between a client's last block and the block that it lacks. This allows for two absent leaders
+    /// with four slots each.
     /// </summary>
     private const int MaxSkippedSlots = 8;
 
@@ -55,9 +55,9 @@ internal static class CatchUp
         votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MaxSlotsBehind && blockAge?.Duration() <= s_maxBlockAge;
 
     /// <summary>
-    /// Finds the client's own leader slot whose block it is stalled on. A client discards all shreds of its own identity's slots, even
-    /// repaired shreds (Agave: turbine/src/sigverify_shreds.rs). Returns null if the client has no later shreds either, because it is then
-    /// cut off from the cluster.
+    /// Returns the leader slot of the client's identity whose missing block stalls the replay, or null. A client discards all shreds of its
+    /// identity's leader slots, even repaired shreds (Agave: turbine/src/sigverify_shreds.rs). A client that has no later shreds either is
+    /// cut off from the cluster, so the result is null for it too.
     /// </summary>
     /// <param name="schedule">The leader schedule of the client's current identity.</param>
     public static long? FindMissingOwnBlock(SlotReading now, LeaderSchedule schedule) =>
@@ -79,7 +79,10 @@ internal enum ReplayState
     /// <summary>The client replays all shreds that it receives, but nothing confirms yet that they are the cluster's newest.</summary>
     Unconfirmed,
 
-    /// <summary>The client does not report its newest shred and has no witness, so getHealth is the only evidence available.</summary>
+    /// <summary>
+    /// The client does not report its newest shred, and neither the block age nor the pair's other node confirms its state. getHealth is
+    /// the only evidence.
+    /// </summary>
     OnlyHealthy,
 
     CaughtUp,
@@ -101,7 +104,8 @@ internal sealed record ReplayEvidence(SlotReading Before, SlotReading Now)
     public TimeSpan KeptUpFor { get; init; }
 
     /// <summary>
-    /// The client's lag behind its newest shred or its witness. Even a stalled witness shows that the cluster has reached that slot.
+    /// The number of slots by which replay trails the client's newest shred or the pair's other node. Even if that node has stalled, it
+    /// shows that the cluster has reached its slot.
     /// </summary>
     public long SlotsBehind => Math.Max(0, Math.Max(Now.Received ?? 0, Witness?.Now.Replayed ?? 0) - Now.Replayed);
 }

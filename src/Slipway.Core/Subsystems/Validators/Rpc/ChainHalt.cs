@@ -37,7 +37,8 @@ internal static class ChainHalt
         };
 
     /// <summary>
-    /// True if the client or its witness advances. A witness below the client's slot does not count, because it only replays old blocks.
+    /// True if the client or the pair's other node advances. The other node counts only if it is ahead of the client, because otherwise it
+    /// only replays old blocks.
     /// </summary>
     public static bool Moves(ReplayEvidence signs) =>
         signs.Now != signs.Before || (signs.Witness is { } other && Moves(other) && other.Now.Replayed > signs.Now.Replayed);

@@ -5,7 +5,7 @@ namespace Slipway.Core.Validators;
 
 /// <summary>The startup progress of a validator client (Agave: ValidatorStartProgress in core/src/validator.rs).</summary>
 /// <param name="Stage">One of the constants of this type.</param>
-/// <param name="Text">The predicate of a sentence that starts with "it".</param>
+/// <param name="Text">The text that completes a sentence starting with "it", such as "loads its snapshot".</param>
 internal sealed record StartProgress(string Stage, string Text)
 {
     public const string Download = "download",

@@ -26,7 +26,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
     /// <summary>The cause of the problem and the next step; null if there is no problem.</summary>
     public Advice? Fault { get; private init; }
 
-    /// <summary>The nodes whose reports would only repeat <see cref="Fault"/>.</summary>
+    /// <summary>The nodes whose problems <see cref="Fault"/> already describes, so that they need no separate finding.</summary>
     public IReadOnlyList<string> Explained { get; private init; } = [];
 
     /// <summary>True if the fix is an identity switch. A daemon with failover enabled decides on that switch itself.</summary>

@@ -14,7 +14,7 @@ public sealed record ValidatorReport
     /// <summary>The state in words, with its reason: <c>is 139 slots behind</c>.</summary>
     public required string Detail { get; init; }
 
-    /// <summary>Null where no StatefulSet of <c>slipway validator manifest</c> runs the validator.</summary>
+    /// <summary>The status of the validator's pod; null if the validator has no StatefulSet that Slipway generated.</summary>
     public ValidatorPodStatus? Pod { get; init; }
 
     /// <summary>The validator's current identity, as a base58 public key.</summary>
@@ -163,7 +163,7 @@ public sealed record ValidatorReport
     internal IReadOnlyList<DiskSpace>? Disks { get; init; }
 
     /// <summary>
-    /// True if the validator was observed not to work. A validator that does not respond counts as neither failing nor healthy.
+    /// True if the validator was observed not to work. A validator that merely does not respond counts as neither failing nor healthy.
     /// </summary>
     internal bool IsFailing =>
         State is ValidatorState.Stopped or ValidatorState.Behind

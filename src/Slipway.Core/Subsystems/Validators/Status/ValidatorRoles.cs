@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>Determines which node holds a staked identity, based on the validators' own RPC responses.</summary>
+/// <summary>Determines which node holds a staked identity, based on the validators' RPC responses.</summary>
 internal static class ValidatorRoles
 {
     /// <summary>The node runs with its vote account's identity, or with the previous identity during an identity change.</summary>

@@ -14,7 +14,7 @@ internal enum MemberState
     /// <summary>The client runs with its unstaked key.</summary>
     Spare,
 
-    /// <summary>The member has released the identity, and keeps the vote history from that moment.</summary>
+    /// <summary>The member has given up the staked identity in a switch, and keeps its vote history from that moment.</summary>
     Released,
 
     /// <summary>The member does not respond, and may have the identity.</summary>
@@ -23,7 +23,9 @@ internal enum MemberState
     /// <summary>The client runs with the identity.</summary>
     Holder,
 
-    /// <summary>The client has the identity but cannot continue: it lacks one of its own blocks, or the key was replaced.</summary>
+    /// <summary>
+    /// The client has the identity but cannot continue: it lacks a block that this identity produced, or the key was replaced.
+    /// </summary>
     Stuck,
 
     /// <summary>The member was asked to release the identity, but has not done so.</summary>
@@ -42,7 +44,7 @@ internal enum SwitchMove
     /// <summary>Wait for the target to respond.</summary>
     Wait,
 
-    /// <summary>Restart the target, which is a hung spare. The term does not change.</summary>
+    /// <summary>Restart the target, which is a hung spare. No holder record is revoked.</summary>
     RestartHungTarget,
 
     /// <summary>End the target, which then restarts as a spare.</summary>
@@ -86,7 +88,9 @@ internal abstract record MoveResult
 /// journal.
 /// </summary>
 /// <param name="Source">The member with the current vote history; null if no history is provably current.</param>
-/// <param name="Unseen">The members in the state <see cref="Silent"/>, if no member is observed to have the identity.</param>
+/// <param name="Unseen">
+/// The members that do not respond and may have the identity (<see cref="Silent"/>). Empty if a member is observed to be voting.
+/// </param>
 internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Unseen)
 {
     public PairMember? FirstUnseen => Unseen.Count > 0 ? Unseen[0] : null;
@@ -118,7 +122,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         };
 
     /// <summary>
-    /// Classifies a member by one observation. Only <see cref="Effects.SwitchMemory"/> knows <see cref="Stuck"/> and <see cref="Hung"/>.
+    /// Classifies a member by one observation. Never returns <see cref="Stuck"/> or <see cref="Hung"/>, which only
+    /// <see cref="Effects.SwitchMemory"/> can determine.
     /// </summary>
     public static MemberState StateOf(PairObservation pair, PairMember? member)
     {
@@ -132,7 +137,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return Taking;
         }
 
-        // A crashed container restarts with the ConfigMap that its pod has mounted, which may still have the old term.
+        // A crashed container restarts with the ConfigMap that its pod has mounted. That copy may be too old to revoke the holder record.
         if (pair.Voter is not null && member is { DiskRecord.State: HolderRecord.Holder, Pod.Phase: PodPhase.Running })
         {
             return Taking;
@@ -196,7 +201,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return false;
         }
 
-        // A spare with a record of the same term has not taken over. A member with a new disk has no record, and might have taken over.
+        // A spare whose record is from the same switch (has the same term) has not taken over. A member with a new disk has no record, and
+        // might have taken over.
         var otherRecords = pair.Members.Where(other => other != member).Select(other => other.Record);
         return pair.Members.Count > 1
             && otherRecords.All(record => record is { State: HolderRecord.Spare } && record.Term == released.Term);
@@ -253,7 +259,10 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             : null;
     }
 
-    /// <summary>Returns a term above all known terms. The clock keeps terms increasing even if the newest record is unreadable.</summary>
+    /// <summary>
+    /// Returns the next term (the counter that increases with every switch), which is higher than all known terms. It is at least the Unix
+    /// time, so that terms increase even if the newest record is unreadable.
+    /// </summary>
     public static long NextTerm(PairObservation pair, DateTimeOffset now) =>
         Math.Max(now.ToUnixTimeSeconds(), pair.Members.Select(PairObservation.TermOf).Append(pair.Term).Max() + 1);
 
@@ -286,8 +295,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     }
 
     /// <summary>
-    /// True if the identity never had a holder. A missing term does not prove that, because a spare's record may come from a switch to the
-    /// unreachable member.
+    /// True if the identity never had a holder. If the ConfigMap is missing and a disk is unreadable, any record casts doubt on that: even
+    /// a spare's record may come from a switch to the unreachable member.
     /// </summary>
     private static bool NeverHeld(PairObservation pair) =>
         !pair.HasHadHolder && (!pair.IsTermUnknown || pair.Members.All(member => member.Record is null));

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Keeps an identity switch away from the identity's leader slots. A client that takes the identity just before a leader slot panics, and a
-/// client that lacks a block of its own identity can never fetch it.
+/// Keeps an identity switch away from the identity's leader slots. A client panics if it takes the identity just before a leader slot. A
+/// client that takes it too soon afterwards may lack that block, and can never fetch a block of the identity that it runs with.
 /// </summary>
 /// <param name="Before">The minimum number of slots until the next leader slot.</param>
 /// <param name="After">The minimum number of slots that the new holder must have replayed since the last leader slot.</param>
@@ -17,7 +17,9 @@ internal sealed record LeaderMargin(int Before, int After)
     /// <summary>The number of slots to search for a gap, which is at least 15 minutes. A later gap is not worth waiting for.</summary>
     private const int Horizon = 4500;
 
-    /// <summary>The margin that loses no block. Measured: peers took up to 3 seconds to find a new holder.</summary>
+    /// <summary>
+    /// The full margin, with which no block is lost. It covers the measured 3 seconds that peers may need to find a new holder.
+    /// </summary>
     public static LeaderMargin Full { get; } = new(48, 8);
 
     /// <summary>The shorter margin, for --skip-restart-window and for an identity that currently produces no blocks.</summary>
@@ -33,7 +35,10 @@ internal sealed record LeaderMargin(int Before, int After)
             _ => null,
         };
 
-    /// <summary>Checks whether waiting can help: the schedule has a gap that is wide enough, or ends soon.</summary>
+    /// <summary>
+    /// Checks whether waiting can help: the known leader slots leave a wide enough gap within the search horizon. Slots beyond the end of
+    /// the schedule count as free.
+    /// </summary>
     public bool HasGap(long slot, LeaderSchedule schedule)
     {
         List<long> edges = [slot, .. schedule.Slots.Where(own => own > slot && own < slot + Horizon).Order(), slot + Horizon];

@@ -4,7 +4,10 @@ internal enum RecordFaultKind
 {
     TwoHolders,
 
-    /// <summary>The term ConfigMap is missing, or has an older term than the records on the disks.</summary>
+    /// <summary>
+    /// The ConfigMap that stores the term (the counter that increases with every switch) is missing, or has a lower term than the records
+    /// on the disks.
+    /// </summary>
     LostTerm,
 
     /// <summary>The term ConfigMap is missing, and a disk that may have the newest term cannot be read.</summary>
@@ -18,7 +21,8 @@ internal enum RecordFaultKind
 }
 
 /// <summary>
-/// An inconsistency between a pair's holder records and its term ConfigMap. Plans, the status and the daemon all use this type.
+/// An inconsistency between a pair's holder records and the ConfigMap that revokes outdated records. Plans, the status and the daemon all
+/// use this type.
 /// </summary>
 internal sealed record RecordFault(RecordFaultKind Kind, string Cause, NextStep Step)
 {

@@ -24,7 +24,7 @@ internal enum SwitchFault
     /// <summary>The identity votes, and no member is seen to have it.</summary>
     VotesElsewhere,
 
-    /// <summary>Kubernetes rejects a new term, so no client may be terminated.</summary>
+    /// <summary>Kubernetes rejects writes of the ConfigMap that revokes holder records, so no client may be terminated.</summary>
     TermRefused,
 
     /// <summary>

@@ -34,7 +34,7 @@ internal sealed record SwitchPolicy
             RequiresHistoryEntry = true,
         };
 
-    /// <summary>The first handover is refused if Kubernetes would not accept a new term.</summary>
+    /// <summary>The first handover is refused if Kubernetes would reject a write of the ConfigMap that revokes holder records.</summary>
     public required bool ChecksTermBeforeHandover { get; init; }
 
     /// <summary>The switch itself checks that the votes have stopped before it terminates an unreachable holder.</summary>

@@ -189,7 +189,7 @@ internal static class BuildFindings
     private static bool IsReceiver(string text) =>
         text.Split(':') is [[_, ..], var port] && ushort.TryParse(port, CultureInfo.InvariantCulture, out _);
 
-    /// <summary>An empty URL switches the connection off.</summary>
+    /// <summary>True for an HTTP or HTTPS URL, or for an empty value, which disables the connection.</summary>
     private static bool IsUrl(string text) =>
         text.Length == 0 || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Port: > 0 });
 

@@ -23,7 +23,8 @@ internal static class OptionValueFindings
             "--rpc-send-leader-count" or "--rpc-bigtable-timeout" => CheckNumber(0),
             "--rpc-send-batch-ms" => CheckNumber(1, 100_000),
 
-            // The client sends at most one transaction a millisecond, and retries none before the next batch.
+            // The client sends at most one transaction per millisecond, which limits the batch size. It also retries no transaction before
+            // the next batch, which limits the retry interval.
             "--rpc-send-batch-size" => CheckNumber(
                 1,
                 Math.Min(FindBatchMs() ?? ulong.MaxValue, 10_000),

@@ -56,10 +56,14 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     /// </summary>
     public PortRange RpcPorts => spec.Policies.Rpc with { Last = Math.Max(spec.Policies.Rpc.Last, spec.Policies.Rpc.First + 1) };
 
-    /// <summary>Gossip listens on TCP too, so it avoids <see cref="RpcPorts"/>.</summary>
+    /// <summary>
+    /// The first gossip port outside <see cref="RpcPorts"/>. Gossip also listens on TCP, so it would conflict with the RPC.
+    /// </summary>
     public int DefaultGossipPort => spec.Policies.Gossip.Without(RpcPorts).FirstOrDefault(spec.Policies.Gossip).First;
 
-    /// <summary>Chooses the option that limits the ledger. An unknown version gets the name that all releases accept so far.</summary>
+    /// <summary>
+    /// Chooses the option that limits the ledger size. An unknown version gets --limit-ledger-size, which all known releases accept.
+    /// </summary>
     public static string ChooseLimitOption(ValidatorRequest request) =>
         request.Version?.IsAtLeast(4, 3) == true ? AgaveOption.BlockstoreSize : AgaveOption.LedgerSize;
 

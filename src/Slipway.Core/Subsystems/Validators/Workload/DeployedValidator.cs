@@ -6,8 +6,8 @@ namespace Slipway.Core.Validators;
 
 /// <summary>The objects of a <see cref="ValidatorManifest"/> that an operator has applied.</summary>
 /// <param name="Secret">
-/// The Secret with the validator's identity, which may not exist. Null if the Secret may be shared: its name differs from the name in the
-/// generated manifest, or another workload also references it.
+/// The Secret with the validator's identity, which may not exist. Null if the Secret may be shared: the pod does not use the default Secret
+/// name, or another workload also references it.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
@@ -84,7 +84,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         from validator in Find(node, observed.Cluster.StatefulSets)
         select validator.WarnOfStart(node, isInstalled: mode == NodeMode.Maintenance);
 
-    /// <param name="isInstalled">True if the run installs the machine, which may then have a new ledger disk.</param>
+    /// <param name="isInstalled">True if the run installs Talos on the machine, which may then have a new ledger disk.</param>
     internal string WarnOfStart(NodeSpec node, bool isInstalled = true)
     {
         var moment = IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back";
@@ -112,7 +112,10 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
             (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name
         );
 
-    /// <summary>Searches all fields, because a Secret can be referenced in many ways. A false match only keeps the Secret.</summary>
+    /// <summary>
+    /// True if any field has the Secret's name as its value. All fields are searched, because a Secret can be referenced in many ways. A
+    /// false match only prevents the Secret's deletion.
+    /// </summary>
     private static bool Names(JsonNode? node, string secret) =>
         node switch
         {

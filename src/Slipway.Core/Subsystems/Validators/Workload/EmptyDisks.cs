@@ -6,7 +6,9 @@ namespace Slipway.Core.Validators;
 /// <summary>Finds validators that would start on empty disks although their arguments require an existing ledger.</summary>
 internal static class EmptyDisks
 {
-    /// <summary>Warns instead of rejecting the plan, because some operators fetch a snapshot themselves.</summary>
+    /// <summary>
+    /// Returns a warning for each such validator. The plan is not rejected, because some operators fetch a snapshot themselves.
+    /// </summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from validator in desired.Spec.Validators
         from node in desired.NodesInScope

@@ -15,7 +15,10 @@ internal static partial class ExitCauseParser
             ? string.Join(' ', named.Value.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
             : null;
 
-    /// <summary>Rust prints the text of a panic on the next line, and the causes of an error in a block below it.</summary>
+    /// <summary>
+    /// Matches Agave's fatal messages. A match can span lines, because Rust prints the text of a panic on the next line, and the causes of
+    /// an error in a block below it.
+    /// </summary>
     [GeneratedRegex(
         @"(Failed to start validator|Validator command failed): .*(\n\nCaused by:(\n +.+)+)?|panicked at (.*:\n)?.*"
             + "|(duplicate running instances|memory allocation of |Unable to (save|create saved) tower).*"

@@ -34,8 +34,8 @@ internal static class HolderScripts
 
     /// <summary>
     /// The script that chooses the identity at startup. It runs before <see cref="ValidatorScripts.Start"/>, with the same arguments and
-    /// the variable <c>key</c>. A holder whose term was revoked while its machine was off permanently becomes a spare. A holder waits if no
-    /// term is available.
+    /// the variable <c>key</c>. A holder whose record was revoked while its machine was off permanently becomes a spare. A holder waits
+    /// while the ConfigMap that would revoke its record is unavailable.
     /// </summary>
     public static string Choose { get; } = ScriptFiles.Read("choose.sh");
 

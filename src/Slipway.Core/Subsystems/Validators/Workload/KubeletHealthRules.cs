@@ -52,7 +52,8 @@ internal static partial class KubeletHealthRules
             return needsHeartbeat ? new KubeletVerdict.NeedsHeartbeat() : new KubeletVerdict.Trusted();
         }
 
-        // No heartbeat is awaited if Kubernetes already reports the failure, or if fencing an unreachable machine takes less time.
+        // Do not wait for a heartbeat if Kubernetes already reports the failure, or if the unreachable machine can be fenced, which is
+        // faster.
         var isKnownDown = IsUnheard(node) || LacksRuntime(node);
         var isFencingFaster = sign == KubeletSign.Missed && canFence;
         return isKnownDown || isFencingFaster ? new KubeletVerdict.Lost(loss) : new KubeletVerdict.NeedsHeartbeat();

@@ -16,7 +16,7 @@ internal sealed record LedgerBudget(string Option, decimal LedgerBytes, decimal 
     private const decimal DefaultLedgerBytes = 500 * Gigabyte;
     private const decimal MinLedgerBytes = 125 * Gigabyte;
 
-    // These are estimates: half of the disk sizes that Anza recommends, which is the ratio that holds for the ledger.
+    // These are estimates: half of the disk sizes that Anza recommends. The default ledger also takes half of its recommended disk.
     private const decimal MainnetSnapshotBytes = 250 * Gigabyte;
     private const decimal MainnetAccountBytes = 500 * Gigabyte;
 
@@ -89,10 +89,15 @@ internal sealed record LedgerBudget(string Option, decimal LedgerBytes, decimal 
         return ulong.TryParse(limit.Value, CultureInfo.InvariantCulture, out var shreds) ? shreds * GetBytesPerShred(limit.Name) : null;
     }
 
-    /// <summary>The older option counts only data shreds, each of which comes with a coding shred.</summary>
+    /// <summary>
+    /// Returns the disk space per shred of the limit. A shred takes 1,250 bytes. --limit-ledger-size counts only data shreds, each of which
+    /// comes with a coding shred, so it needs twice that.
+    /// </summary>
     private static decimal GetBytesPerShred(string option) => option == AgaveOption.LedgerSize ? 2500 : 1250;
 
-    /// <summary>A pasted start script identifies its cluster only by its arguments.</summary>
+    /// <summary>
+    /// True if the spec or the arguments select mainnet. A pasted start script identifies its cluster only by its arguments.
+    /// </summary>
     private static bool IsMainnet(PublicCluster? cluster, IEnumerable<AgaveOption> options)
     {
         var mainnet = PublicCluster.Find("mainnet")!;

@@ -108,8 +108,8 @@ internal sealed class NodeCommandLine
     }
 
     /// <summary>
-    /// True if Slipway must add Jito's tip keys. If neither the spec nor the image identifies the build, a commission option does, because
-    /// only Jito's build and its forks accept it.
+    /// True if Slipway must add Jito's tip keys, which requires a commission option in the arguments. That option also identifies an
+    /// unknown build, because only Jito's build and its forks accept it.
     /// </summary>
     private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given)
     {

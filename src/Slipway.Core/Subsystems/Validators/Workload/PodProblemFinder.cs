@@ -5,7 +5,9 @@ namespace Slipway.Core.Validators;
 /// <summary>Finds problems of a validator's pod that do not resolve by themselves.</summary>
 internal static class PodProblemFinder
 {
-    /// <summary>A client may fail once or twice while its machine's network comes up.</summary>
+    /// <summary>
+    /// The number of restarts that counts as a crash loop. A client may fail once or twice while its machine's network comes up.
+    /// </summary>
     private const int MinRestarts = 2;
 
     private const int LongestMessage = 300;

@@ -62,7 +62,7 @@ internal sealed class PodView(JsonNode json)
     /// </summary>
     public bool ClientRuns => Client?.IsRunning ?? (Phase is PodPhase.Running or PodPhase.Unknown);
 
-    /// <summary>True if the validator is running and the pod is not terminating. Stopping a pod that is not up loses no votes.</summary>
+    /// <summary>True if the validator is running and the pod is not terminating.</summary>
     public bool IsUp => ClientRuns && !IsEnding;
 
     public bool IsReady => FindCondition("Ready") is not null;
@@ -93,8 +93,8 @@ internal sealed class PodView(JsonNode json)
         && now - due >= s_slowestEnd;
 
     /// <summary>
-    /// True if the pod is ready and its client has kept up for a while. Pods created by a release with state format 4 have a readiness
-    /// probe that does not wait for that, so they must also have been ready for some time.
+    /// True if the pod is ready and its client has kept up with the cluster for a while. The current readiness probe checks that itself.
+    /// Pods from older Slipway releases (state format 4) have a probe that does not, so they must have been ready for 30 seconds.
     /// </summary>
     public bool HasSettled(DateTimeOffset now)
     {

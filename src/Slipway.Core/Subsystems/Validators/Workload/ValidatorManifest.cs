@@ -145,8 +145,8 @@ public sealed record ValidatorRequest
     internal ClientBuild Build => ClientBuild.Choose(NamedBuild, Image);
 
     /// <summary>
-    /// True if the build assumes that it votes unless it gets --no-voting, as Jito's build does. Extending the guess to more images would
-    /// restart their running pods.
+    /// True if the build assumes that it votes unless it gets --no-voting, as Jito's build does. Without a named build, only "jito" in the
+    /// image name counts: matching more images would change their arguments and restart running pods.
     /// </summary>
     internal bool AssumesThatItVotes =>
         NamedBuild is null ? Image.Contains(ClientBuild.Jito.Name, StringComparison.OrdinalIgnoreCase) : Build.HasTips;
@@ -165,7 +165,10 @@ public sealed record ValidatorRequest
     /// <summary>The container's memory limit, as a Kubernetes quantity.</summary>
     public string Memory { get; init; } = ValidatorMemory.Default;
 
-    /// <summary>Arguments of agave-validator, such as entrypoints and vote account. They come last, and replace Slipway's own.</summary>
+    /// <summary>
+    /// Arguments of agave-validator, such as entrypoints and vote account. They come last, and replace Slipway's default options with the
+    /// same name.
+    /// </summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <summary>Environment variables of the validator.</summary>
@@ -177,6 +180,6 @@ public sealed record ValidatorRequest
     /// <summary>The variables that the kubelet expands in the arguments, where they appear as <c>$(NAME)</c>.</summary>
     internal IReadOnlyCollection<string> LateVariables { get; init; } = [];
 
-    /// <summary>True if Agave has at least this version. An unknown version is assumed to be the newest 4.x release.</summary>
+    /// <summary>True if Agave has at least this version. Always true if the version is unknown.</summary>
     internal bool IsAtLeast(int major, int minor) => Version?.IsAtLeast(major, minor) != false;
 }

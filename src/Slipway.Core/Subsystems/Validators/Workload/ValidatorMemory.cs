@@ -12,7 +12,7 @@ internal static class ValidatorMemory
 
     private const long MibPerGib = 1024;
 
-    /// <summary>Talos, kubelet and Cilium need this much on the smallest machine.</summary>
+    /// <summary>The minimum memory in MiB that is reserved for Talos, the kubelet and Cilium.</summary>
     private const long MinSystemMib = 2 * MibPerGib;
 
     private static readonly (string Unit, long Bytes)[] s_units =

@@ -19,7 +19,9 @@ internal static class ValidatorObjects
     /// </summary>
     public const string Checksum = "slipway.dev/checksum";
 
-    /// <summary>The annotation with the hash of the template without its scripts. Templates from state format 4 lack it.</summary>
+    /// <summary>
+    /// The annotation with the hash of the template without its scripts. Templates from older Slipway releases (state format 4) lack it.
+    /// </summary>
     private const string SettingsChecksum = "slipway.dev/settings";
 
     /// <summary>The annotation with the hash of <see cref="ValidatorSettings.Rest"/>.</summary>
@@ -33,7 +35,8 @@ internal static class ValidatorObjects
     public static ManifestId SecretOf(ValidatorSpec validator) => new("v1", "Secret", validator.Namespace, validator.Secret);
 
     /// <summary>
-    /// Creates the ConfigMap with the current term, which revokes holder records from earlier terms. A pod checks it at startup.
+    /// Creates the ConfigMap with the current term, a counter that increases with every identity switch. A pod checks it at startup, and
+    /// treats a holder record with a lower term as revoked.
     /// </summary>
     public static Manifest Term(string validator, string ns, long term) =>
         PolicyJson.Object(
@@ -70,7 +73,7 @@ internal static class ValidatorObjects
         PodPatch.Apply(template["metadata"]!.AsObject(), new JsonObject { ["annotations"] = checksums });
         return set;
 
-        // In state format 4, the checksum is the hash of the whole template, including that release's scripts.
+        // Older Slipway releases (state format 4) used the hash of the whole template as the checksum, including their scripts.
         bool HasSameSettings(PodView? other) =>
             other is not null && (other.FindAnnotation(SettingsChecksum) == settings || other.Checksum == HashWithScriptsOf(other));
 

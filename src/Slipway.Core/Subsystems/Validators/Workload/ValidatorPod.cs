@@ -44,8 +44,8 @@ internal static class ValidatorPod
                     ["image"] = request.Image,
                     ["command"] = ValidatorVolumes.Check(volumes),
                     ["terminationMessagePolicy"] = LogAsReason,
-                    // Limits keep the pod Guaranteed. The CPU limit is fractional because a kubelet with full-pcpus-only would still count
-                    // whole CPUs as allocated when it admits the validator, and reject the pod (SMTAlignmentError).
+                    // Limits keep the pod's QoS class Guaranteed. The CPU limit is fractional because a kubelet with full-pcpus-only would
+                    // still count whole CPUs as allocated when it admits the validator, and reject the pod (SMTAlignmentError).
                     ["resources"] = new JsonObject
                     {
                         ["limits"] = new JsonObject { ["cpu"] = "500m", ["memory"] = "128Mi" },

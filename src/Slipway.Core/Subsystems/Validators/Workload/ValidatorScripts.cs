@@ -10,7 +10,10 @@ internal static class ValidatorScripts
     public const string PohCpu = "@POH_CPU@",
         XdpCpu = "@XDP_CPU@";
 
-    /// <summary>The lag that still counts as caught up. The shreds of the next few slots always arrive before they are replayed.</summary>
+    /// <summary>
+    /// The lag in slots that still counts as caught up. Some lag is normal, because the shreds of the next few slots always arrive before
+    /// they are replayed.
+    /// </summary>
     public const int MaxSlotsBehind = 16;
 
     /// <summary>The pause between the probe's two slot readings. It is longer than the four slots of an absent leader.</summary>

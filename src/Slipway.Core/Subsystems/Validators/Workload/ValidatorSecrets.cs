@@ -12,7 +12,10 @@ internal static class ValidatorSecrets
         + "envFrom labels nodeSelector affinity priorityClassName runtimeClassName serviceAccountName schedulerName dnsPolicy "
         + "dnsConfig hostAliases hostPath emptyDir configMap secret projected persistentVolumeClaim terminationMessagePolicy tolerations";
 
-    /// <summary>A shorter value is unlikely to be a password, and could appear in an argument by chance.</summary>
+    /// <summary>
+    /// The minimum length of a value that is treated as a secret. A shorter value is unlikely to be a password, and could appear in an
+    /// argument by chance.
+    /// </summary>
     private const int Shortest = 6;
 
     /// <summary>True if the text contains a URL, any part of which may be an API key.</summary>

@@ -29,16 +29,17 @@ public sealed record ProbeReport
 
     public BpfReport? Bpf { get; init; }
 
-    /// <summary>Result of nftables: the names of the tables that have a NAT chain, in any address family.</summary>
+    /// <summary>The result of the nftables command: the names of the tables that have a NAT chain, in any address family.</summary>
     public IReadOnlyList<string>? NatTables { get; init; }
 
     /// <summary>
-    /// For overflow, the datagrams dropped at the full socket. For knock, the connections started. For send, the datagrams sent.
+    /// A count that depends on the command. For 'overflow', it is the datagrams dropped at the full socket; for 'knock', the connections
+    /// started; for 'send', the datagrams sent.
     /// </summary>
     public long? Packets { get; init; }
 }
 
-/// <summary>Result of connect, resolve and datagram.</summary>
+/// <summary>The result of the connect, resolve and datagram commands.</summary>
 /// <param name="Milliseconds">The time until the response or the timeout.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AnswerReport(ProbeOutcome Outcome, double Milliseconds)
@@ -71,16 +72,16 @@ public sealed record RateReport(long Sent, long Arrived, long Lost, long? Unread
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LatencyReport(int Count, int Failed, double P50, double P99, double P999, double Max);
 
-/// <summary>Result of throughput: what the server received over all TCP streams.</summary>
+/// <summary>The result of the throughput command: what the server received over all TCP streams.</summary>
 /// <param name="Segment">Payload of the largest TCP segment: 8,948 with an MTU of 9,000.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ThroughputReport(long Bytes, double Seconds, double GigabitsPerSecond, int Streams, int Segment);
 
-/// <summary>Result of serve.</summary>
+/// <summary>The result of the serve command.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServeReport(int Port, long Packets, long Bytes, long Echoed, long Connections, double Seconds);
 
-/// <summary>Result of bpf: the run time of all BPF programs of the node, by the kernel's own clock.</summary>
+/// <summary>The result of the bpf command: the run time of all BPF programs on the node, as measured by the kernel.</summary>
 /// <param name="Cpus">CPUs of the node.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BpfReport(double Seconds, int Cpus, IReadOnlyList<BpfTime> Times);

@@ -5,12 +5,14 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Keeps the spare on a validator's old settings until the holder has proven the new settings, and moves the identity back to the spare if
-/// the holder fails. Whether a trial is due is derived from the pods, so the next run repeats an interrupted trial.
+/// Tests a validator's new settings on the holder (the node with the staked identity) while the spare keeps the old settings. If the holder
+/// fails, the identity moves back to the spare. The pods show whether a trial is due, so the next run repeats an interrupted trial.
 /// </summary>
 internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
 {
-    /// <summary>One missed response is tolerated. A second within this time means that the client keeps crashing.</summary>
+    /// <summary>
+    /// The holder may stop responding once. If it stops again within this time, its client is assumed to be in a crash loop.
+    /// </summary>
     private static readonly TimeSpan s_crashLoopWindow = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -71,7 +73,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         var holder = pair.Voter ?? pair.Recorded;
         if (holder is null && pair.HasHadHolder && Handover.Find(pair).Unseen is [var unresponsive])
         {
-            // A holder that has crashed cannot report its record.
+            // A crashed holder cannot report its holder record, so assume that the only unresponsive node is the holder.
             holder = unresponsive;
         }
 

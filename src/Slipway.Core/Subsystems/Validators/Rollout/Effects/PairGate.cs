@@ -56,7 +56,8 @@ internal sealed class PairGate(
     }
 
     /// <param name="isHalted">
-    /// True if the Solana cluster has halted. The holder then misses no votes, so it keeps the identity unless its disk is wiped.
+    /// True if the Solana cluster has halted. The holder then misses no votes while it is down, so it keeps the identity unless its disk is
+    /// wiped.
     /// </param>
     public Task HandOverAsync(NodeSpec node, bool isHalted, CancellationToken cancellationToken) =>
         (wipes || !isHalted) && FindPair(node) is { } validator

@@ -3,9 +3,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Checks a validator's next pod before a restart, a reboot or a new StatefulSet. The next pod must never become a second holder (invariant
-/// 5). If the validator is running, the next pod must also be able to start (invariant 6). That second check is skipped for a validator
-/// that is already down, so that it can be recovered.
+/// Checks a validator's next pod before a restart, a reboot or a new StatefulSet. The next pod must never become a second holder of the
+/// staked identity (invariant 5). If the validator is running, the next pod must also be able to start (invariant 6). That second check is
+/// skipped for a validator that is already down, so that it can be recovered.
 /// </summary>
 internal sealed class SuccessorCheck(
     ClusterSpec spec,
@@ -96,7 +96,8 @@ internal sealed class SuccessorCheck(
     }
 
     /// <summary>
-    /// Checks all planned restarts before any StatefulSet is changed, because afterwards any eviction would start the new pod.
+    /// Checks all planned restarts and pulls their images. Call this before changing any StatefulSet, because afterwards any eviction would
+    /// start the new pod.
     /// </summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task PrepareChangesAsync(DesiredState desired, ObservedState observed, CancellationToken cancellationToken)
@@ -127,7 +128,10 @@ internal sealed class SuccessorCheck(
         return all;
     }
 
-    /// <summary>Reads the holder records on the disks, and rewrites the term ConfigMap if its term is older than theirs.</summary>
+    /// <summary>
+    /// Revokes outdated holder records before a pod starts. The term is a counter that increases with every identity switch. If a record on
+    /// disk has a higher term than the validator's ConfigMap, the ConfigMap is updated.
+    /// </summary>
     /// <exception cref="SlipwayException">
     /// Unsafe: a node is recorded as the holder, and it is unknown whether that record was revoked.
     /// </exception>
@@ -241,7 +245,7 @@ internal sealed class SuccessorCheck(
         var node = successor.Node;
         foreach (var image in successor.NewImages)
         {
-            // Talos would retry for 20 minutes without the credentials.
+            // Talos cannot use the pod's imagePullSecrets, and would retry the pull for 20 minutes.
             if (successor.Pod.FieldItems("imagePullSecrets").Any())
             {
                 log.Notice($"{node.Name}: only kubelet can use the pod's imagePullSecrets, so {image} stays unchecked", warning: true);

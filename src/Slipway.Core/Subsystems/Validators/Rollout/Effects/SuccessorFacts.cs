@@ -10,7 +10,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
 
     public static SuccessorFacts For(RunContext run) => new(run.Kubernetes, PairAccess.For(run));
 
-    /// <summary>Gathers the successor of each running validator that a plan restarts.</summary>
+    /// <summary>Gathers the facts about the next pod of each running validator that the plan restarts.</summary>
     public async Task<IReadOnlyList<Successor>> GatherPlannedAsync(
         DesiredState desired,
         ObservedState observed,
@@ -115,7 +115,8 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
             return null;
         }
 
-        // A spare may already have the next identity. A holder that restarted with that identity would stop voting.
+        // During an identity change, a spare may already have the new key. The holder may not, because it would stop voting if it restarted
+        // with that key.
         var isSpare = holder.Node != set.Node;
         var next = isSpare ? pair.AccountIdentity ?? identity : identity;
         var content = await ReadAsync(file);

@@ -7,7 +7,7 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
 /// Delays taking a node down until the other validators that it depends on have caught up, and its own validator has a gap without leader
-/// slots. The gate trusts the validators' RPC: a wrong response costs at most waiting time or the leader slots that it tried to save.
+/// slots. The gate trusts the validators' RPC, because a wrong response can only cause a longer wait or missed leader slots.
 /// </summary>
 /// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorGate(
@@ -236,7 +236,8 @@ internal sealed class ValidatorGate(
         candidate.IsRunning && !candidate.IsChainHalted && !Options.Skip && MayVote(candidate);
 
     /// <summary>
-    /// True if the run must wait for a holder that is down to start: either this run restarted it, or the spare cannot vote either.
+    /// True if the pair's holder is down and the run must wait for it to start. That applies if the spare is down too, or if the holder was
+    /// already down when this run restarted it.
     /// </summary>
     private bool ShouldAwaitHolderStart(Candidate spare, List<DownValidator> down)
     {

@@ -47,7 +47,8 @@ internal sealed class ValidatorsPhase(
     {
         await ChangeAsync(actions, cancellationToken);
 
-        // Check this last, so that one validator's missing Secret blocks no other work. Individual repairs by the daemon skip the check.
+        // Check this last, so that one validator's missing Secret blocks no other work. The daemon's single repairs and rollbacks skip the
+        // check.
         if (stage == ValidatorStage.Identities && desired is { Steps: null, FormerValidators: null })
         {
             ThrowIfIdentityIsMissing();
@@ -125,7 +126,8 @@ internal sealed class ValidatorsPhase(
 
         if (actions.Any(action => sets.GetValueOrDefault(action.Target)?.Live is { } live && live.Set.Pair is not null))
         {
-            // A rollback must never restore a StatefulSet of 'validator manifest', whose pod ignores its holder record.
+            // Save only the StatefulSets of the spec's validators. A rollback must never restore one from 'validator manifest', because its
+            // pod ignores the holder record.
             FormerFiles.KeepValidators(
                 effects,
                 members.Select(member => member.Set).Where(set => set.Pair is not null).Select(set => set.Manifest)

@@ -20,7 +20,7 @@ internal sealed class ValidatorRoster(
     RunClock clock
 )
 {
-    /// <summary>How long the state folder remembers that Slipway stopped a validator, and expects it back.</summary>
+    /// <summary>How long the state folder keeps the record that Slipway stopped a validator and expects it to start again.</summary>
     private static readonly TimeSpan s_recordLifetime = TimeSpan.FromDays(1);
 
     /// <summary>The voting identity of each node when it passed the gate. An identity that was set manually is lost in a restart.</summary>
@@ -113,7 +113,7 @@ internal sealed class ValidatorRoster(
         List<DownValidator> down = [];
         NodeSpec[] named = [.. spec.Nodes, node];
 
-        // The cluster may have nodes that the spec lacks. A node's name is enough to query it.
+        // Also check Kubernetes nodes that are not in the spec. Their name is enough to query them.
         var unnamed = (latest.Cluster.Nodes ?? [])
             .Where(seen => !named.Any(known => known.Name == seen.Name || seen.InternalAddresses.Contains(known.Address)))
             .Select(seen => node with { Name = seen.Name, Address = "", Profile = null, Layout = null });

@@ -22,8 +22,8 @@ internal sealed class ClientShell(ICluster kubernetes, StatefulSetView? set, Fun
     private AgentQueries? _agent;
 
     /// <summary>
-    /// Creates a shell for querying a witness. The timeout is short, because the witness may be the failed holder whose spare is being
-    /// checked.
+    /// Creates a shell for querying a witness: the pair's other node, whose slots serve as a reference. The timeout is short, because the
+    /// witness may be the failed holder whose spare is being checked.
     /// </summary>
     public static ClientShell ForWitness(ICluster kubernetes, StatefulSetView set, int seconds = 1) =>
         new(kubernetes, set, findAgent: null) { Seconds = seconds };

@@ -2,7 +2,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Polls a client and its witness until <see cref="CatchUp"/> can decide. Each instance is used for one status query.</summary>
+/// <summary>
+/// Polls a client and its witness (the pair's other node) until <see cref="CatchUp"/> can decide whether the client has caught up. Each
+/// instance is used for one status query.
+/// </summary>
 /// <param name="identity">The client's current identity.</param>
 internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvider time)
 {
@@ -15,7 +18,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     /// </summary>
     public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(8);
 
-    /// <summary>Null if there is no witness or it has stopped responding.</summary>
+    /// <summary>The RPC of the pair's other node; null if there is none or it has stopped responding.</summary>
     private ValidatorRpc? _witness;
 
     /// <summary>The error from the last failed query of the client.</summary>

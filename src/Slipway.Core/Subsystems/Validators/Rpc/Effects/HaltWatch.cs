@@ -1,6 +1,9 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Polls a client that sees no new slots, and its witness, until <see cref="ChainHalt"/> can decide.</summary>
+/// <summary>
+/// Polls a client that sees no new slots, and the pair's other node, until <see cref="ChainHalt"/> can decide whether the Solana cluster
+/// has halted.
+/// </summary>
 internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(4);

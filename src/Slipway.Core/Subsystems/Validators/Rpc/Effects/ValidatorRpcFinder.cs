@@ -3,8 +3,8 @@ using Slipway.Core.Evidence.Effects;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Finds the RPC of a node's validator, and uses the pair's other node as its witness. Kubernetes errors appear in the query results
-/// instead of being thrown.
+/// Finds the RPC of a node's validator. The pair's other node becomes its witness, whose slots serve as a reference. Kubernetes errors
+/// appear in the query results instead of being thrown.
 /// </summary>
 internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, AgentPods agents, TimeProvider time)
 {
@@ -21,7 +21,7 @@ internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, 
         return new(new(kubernetes, member?.Set, findAgent: null) { Pod = member?.Pod }, spec.Policies, time, _ => Task.FromResult(other));
     }
 
-    /// <summary>Finds the RPC of a member that may hang, for a caller that cannot wait.</summary>
+    /// <summary>Returns the member's RPC with a timeout of 3 seconds, for callers that cannot wait for a client that hangs.</summary>
     public ValidatorRpc FindBriefly(PairMember member) =>
         new(ClientShell.ForWitness(kubernetes, member.Set, seconds: 3), spec.Policies, time);
 

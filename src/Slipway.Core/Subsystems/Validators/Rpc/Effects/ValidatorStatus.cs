@@ -1,7 +1,7 @@
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>The state of a validator client, and the evidence for it.</summary>
-/// <param name="Reason">The predicate of a sentence that starts with "its validator".</param>
+/// <param name="Reason">The text that completes a sentence starting with "its validator", such as "has caught up".</param>
 internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 {
     public static ValidatorStatus Absent { get; } = new(ValidatorState.Absent, "does not exist");
@@ -29,7 +29,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public static ValidatorStatus NotVoting(long lag) =>
         new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag, HasStoppedVoting = true };
 
-    /// <summary>True if a StatefulSet of <c>slipway validator manifest</c> runs the validator.</summary>
+    /// <summary>True if the validator has a StatefulSet that Slipway generated.</summary>
     public bool IsDeployed { get; init; }
 
     public string? Identity { get; init; }

@@ -72,7 +72,10 @@ internal sealed class ValidatorExaminer(
         }
     }
 
-    /// <summary>Corrects the report of a holder that looked like a spare, because its vote account names the next identity.</summary>
+    /// <summary>
+    /// Changes a report's role from spare to holder. During an identity change, the holder looks like a spare because the vote account
+    /// already names the new identity.
+    /// </summary>
     public static Task<ValidatorReport> AsHolderAsync(ValidatorReport report, ValidatorRpc rpc, CancellationToken cancellationToken)
     {
         if (report.SlotsWithoutVote is { } slots)

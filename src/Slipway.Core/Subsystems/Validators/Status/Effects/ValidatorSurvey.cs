@@ -28,7 +28,10 @@ public static class ValidatorSurvey
         return await AskOnceAsync(run, nodes, cancellationToken);
     }
 
-    /// <summary>During a switch, a pair whose clients respond may appear to have an outdated term, no holder or two holders.</summary>
+    /// <summary>
+    /// True if the reports may show a switch in progress: all clients respond, but the holder records look outdated, or the pair seems to
+    /// have no holder or two.
+    /// </summary>
     private static bool MayBeSwitching(IGrouping<string?, ValidatorReport> pair) =>
         pair.Key is not null
         && pair.All(report => report.Identity is not null)
@@ -226,7 +229,7 @@ public static class ValidatorSurvey
             };
         }
 
-        // After a start, a client's own ledger looks caught up for some seconds. The readiness probe waits for that.
+        // For some seconds after a start, a client's ledger wrongly looks caught up. The readiness probe passes only after that period.
         var isReady = member is { IsLevel: true } or { Pod.IsReady: true } or { Pod.Client.IsReady: true };
         if (isBehind || !isReady)
         {

@@ -8,7 +8,7 @@ internal sealed class DiskRecords(ClusterSpec spec, ITalosFleet fleet)
     public static DiskRecords For(RunContext run) => new(run.Desired.Spec, run.Ports.Fleet);
 
     /// <summary>Reads the records of a vote account on some nodes.</summary>
-    /// <returns>The records of the nodes whose disks could be read. A node without a record counts as a spare.</returns>
+    /// <returns>The records of the nodes whose disks could be read. A node without a record file counts as a spare.</returns>
     public async Task<Dictionary<string, HolderRecord>> ReadAsync(
         IReadOnlyCollection<string> nodes,
         Func<NodeSpec, string> findLedger,

@@ -7,7 +7,10 @@ internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
 {
     public static HolderFacts For(RunContext run) => new(run.Desired.Spec, PairAccess.For(run));
 
-    /// <summary>Refuses to stop a holder that the spec does not know, because nothing would move its identity first.</summary>
+    /// <summary>
+    /// Refuses to stop a node that may hold the staked identity if the spec does not list its spare. The run could not move the identity
+    /// away first.
+    /// </summary>
     /// <param name="isWiped">True if the node will be wiped.</param>
     /// <returns>Null when the node may go down.</returns>
     public async Task<ChangeRefusal?> FindUnnamedHolderAsync(StatefulSetView set, bool isWiped, CancellationToken cancellationToken)

@@ -4,13 +4,13 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Terminates a member that has not released the identity, escalating until a step has provably worked: kill the client, delete the pod,
-/// fence the machine. If the kubelet is unreachable, the machine is fenced before the pod is deleted. Each step has a timeout. The caller
-/// holds the validator's lock.
+/// Terminates a member (one of a validator's nodes) that has not given up the staked identity. It escalates until a step has provably
+/// worked: kill the client, delete the pod, fence the machine. If the kubelet is unreachable, the machine is fenced before the pod is
+/// deleted. Each step has a timeout. The caller holds the validator's lock.
 /// </summary>
 internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
-    /// <summary>Long enough to lock the ledger folder, even on a busy disk.</summary>
+    /// <summary>The timeout for the kill script. It leaves time to lock the ledger folder, even on a busy disk.</summary>
     private static readonly TimeSpan s_killDeadline = TimeSpan.FromSeconds(8);
 
     /// <summary>
@@ -25,7 +25,9 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
 
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
 
-    /// <param name="term">The records of earlier terms are revoked.</param>
+    /// <param name="term">
+    /// The new term (the counter that increases with every switch). Holder records with a lower term are revoked.
+    /// </param>
     /// <exception cref="SlipwayException">The member may still run with the identity.</exception>
     public async Task<HolderEnd> EndAsync(
         PairObservation pair,
@@ -60,8 +62,11 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
         return await DeleteThenEscalateAsync(pair, member, term, rights, cancellationToken);
     }
 
-    /// <summary>Speeds up the start of the newest holder, after its rival has been terminated and the term is restored.</summary>
-    /// <param name="pair">The pair as it was before the rival was terminated.</param>
+    /// <summary>
+    /// Speeds up the start of the node with the newest holder record, by deleting its crash-looping pod or refreshing its mounted
+    /// ConfigMap. Call this after a second holder was terminated or the ConfigMap was restored.
+    /// </summary>
+    /// <param name="pair">The pair as it was observed before that repair.</param>
     public async Task UnblockHolderAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (pair.Claimants is not [var holder, ..])
@@ -134,7 +139,8 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
             return HolderEnd.PodEnded;
         }
 
-        // A container that was waiting to restart may be running by now, with the old term still mounted.
+        // Kill again: a container that was waiting to restart may be running by now. Its pod still mounts the old ConfigMap, so it may have
+        // the identity.
         if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
         {
             return HolderEnd.Killed;
@@ -236,8 +242,9 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     private static bool HasStarted(PairMember member) => member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running };
 
     /// <summary>
-    /// Raises the term, and deletes the pod that has mounted the old term. The deletion also avoids kubelet's restart backoff, and keeps a
-    /// pod from 'validator manifest' from starting with the staked key when its machine boots.
+    /// Revokes older holder records by raising the term in the ConfigMap, then deletes the pod, which still mounts the old value. The
+    /// deletion also avoids the kubelet's restart backoff, and keeps a pod from 'validator manifest' from starting with the staked key when
+    /// its machine boots.
     /// </summary>
     /// <returns>The UID of the deleted pod; null if there was no pod.</returns>
     private async Task<string?> RevokeAndDeleteAsync(

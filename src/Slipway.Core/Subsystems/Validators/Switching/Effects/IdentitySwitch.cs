@@ -127,9 +127,10 @@ internal sealed class IdentitySwitch(
     }
 
     /// <summary>
-    /// Closes the history entry of an unsuccessful switch once the validator works again, and writes the holder's record if it is missing.
+    /// Marks the last switch in the history as recovered if it was unsuccessful but the validator votes again. Also writes the holder's
+    /// record if it is missing.
     /// </summary>
-    /// <returns>The closed entry, or null if none was closed.</returns>
+    /// <returns>The entry that was marked as recovered, or null if there was none.</returns>
     /// <exception cref="SlipwayException">No votes of the holder were observed.</exception>
     public async Task<SwitchEntry?> NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
@@ -163,14 +164,17 @@ internal sealed class IdentitySwitch(
     /// <summary>Checks whether the identity votes although no member has it.</summary>
     private async Task<bool> VotesElsewhereAsync(ValidatorSpec validator, PairObservation pair, CancellationToken cancellationToken)
     {
-        // A client that is catching up replays old votes, so it cannot be the witness.
+        // Watch from a node that has caught up, because a client that is catching up replays old votes.
         var witness = Handover.ChooseTarget(pair, validator.Nodes);
         return pair.IsSeenVacant
             && await pairs.HasCaughtUpAsync(pair, witness, cancellationToken)
             && await waits.SeesVotesAsync(pair, witness, cancellationToken);
     }
 
-    /// <summary>Revokes the records of all terms before this one, unless a switch has done so meanwhile.</summary>
+    /// <summary>
+    /// Raises the term (the counter that increases with every switch), which revokes all holder records with a lower term. Does nothing if
+    /// a switch has raised it that far meanwhile.
+    /// </summary>
     public async Task RevokeAsync(ValidatorSpec validator, long term, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);

@@ -12,7 +12,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <summary>The timeout for a node that is presumed dead. It includes the 2-second RPC timeout for a frozen client.</summary>
     public static TimeSpan ShortTimeout { get; } = TimeSpan.FromSeconds(4);
 
-    /// <summary>A switch between two responsive clients completes its steps within this time.</summary>
+    /// <summary>The time within which a switch between two responsive clients completes its steps.</summary>
     public static TimeSpan SwitchTime { get; } = TimeSpan.FromSeconds(3);
 
     public static PairAccess For(RunContext run) =>
@@ -29,8 +29,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     {
         var pair = await ObserveOnceAsync(validator, options, cancellationToken);
 
-        // Confirm two holders with a second observation, because one response from before a switch and one from after it also look like two
-        // holders.
+        // Confirm two holders with a second observation. If a switch happened between the two nodes' responses, each node would look like
+        // the holder.
         return pair.Rival is null ? pair : await ObserveOnceAsync(validator, options with { Known = [] }, cancellationToken);
     }
 
@@ -67,8 +67,9 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     }
 
     /// <summary>
-    /// Checks whether the Solana cluster has halted because of an interrupted switch. A small cluster can halt that way, and resumes only
-    /// when the switch finishes. Every member must have stalled, because a single stalled node may just be cut off.
+    /// Checks whether the Solana cluster has halted during an interrupted switch. A small cluster can halt when this validator's votes are
+    /// missing, and resumes only when the switch finishes. Every member must have stalled, because a single stalled node may just be cut
+    /// off.
     /// </summary>
     public async Task<bool> HasClusterStoppedAsync(PairObservation pair, CancellationToken cancellationToken)
     {

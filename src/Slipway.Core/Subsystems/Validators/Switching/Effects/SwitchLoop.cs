@@ -109,7 +109,8 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.VotesElsewhere)
         {
-            // If the lock was lost because of a late renewal, the votes come from a switch by the run that took the lock over.
+            // If this run lost the lock because it renewed too late, report that instead. The votes then come from a switch by the run that
+            // has the lock.
             await locks.ThrowIfLostAsync();
             throw;
         }
@@ -226,7 +227,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>Changes the target if the other member may take over sooner.</summary>
-    /// <returns>The target, and the other member whose state most obstructs the switch.</returns>
+    /// <returns>The target, and the other member. If there are several others, this is the member with the highest MemberState.</returns>
     private async Task<(PairMember Target, PairMember? Other)> ChooseTargetAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
@@ -251,7 +252,8 @@ internal sealed class SwitchLoop(
         CancellationToken cancellationToken
     )
     {
-        // Leave the target running while the holder starts. Terminating it would raise the term, which could revoke the holder's record.
+        // Leave the target running while the holder starts. Terminating the target would raise the term in the ConfigMap, which could
+        // revoke the holder's record.
         var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
         if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
         {

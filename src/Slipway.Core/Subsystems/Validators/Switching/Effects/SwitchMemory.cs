@@ -8,7 +8,10 @@ namespace Slipway.Core.Validators.Effects;
 /// <param name="hung">The target that the plan has found to hang as a spare, or null.</param>
 internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck, string? hung)
 {
-    /// <summary>How each member was terminated. An entry is valid until the member responds, or another run raises the term.</summary>
+    /// <summary>
+    /// How each member was terminated. An entry is valid until the member responds, or another run raises the term (the counter of
+    /// switches).
+    /// </summary>
     private readonly Dictionary<string, HolderEnd> _ended = [];
 
     /// <summary>
@@ -36,7 +39,8 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             return MemberState.Gone;
         }
 
-        // The plan's finding applies only until the first termination, because a restarting client does not respond either.
+        // A target that the plan found hung counts as hung only until the first termination. After that, it may be unresponsive just
+        // because it is restarting.
         if (member.Node == hung && Ends == 0 && Handover.IsSilentSpare(pair, member))
         {
             return MemberState.Hung;
@@ -130,7 +134,10 @@ internal enum HolderEnd
     /// <summary>The client was killed, and the record on its disk marks the member as a spare.</summary>
     Killed,
 
-    /// <summary>The kubelet terminated the pod. The next pod reads the new term, unless the kubelet's cache is stale.</summary>
+    /// <summary>
+    /// The kubelet terminated the pod. The next pod sees in the ConfigMap that its holder record is revoked, unless the kubelet's cache is
+    /// stale.
+    /// </summary>
     PodEnded,
 
     SwitchedOff,

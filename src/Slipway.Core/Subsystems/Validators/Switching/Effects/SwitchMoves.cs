@@ -16,7 +16,7 @@ internal sealed class SwitchMoves(
     RunClock clock
 )
 {
-    /// <summary>Each of the two nodes may be terminated twice.</summary>
+    /// <summary>The maximum number of terminations in one switch: two for each of the two nodes.</summary>
     private const int MaxEnds = 4;
 
     private readonly VacancyWatch _vacancy = new(waits, clock);
@@ -52,7 +52,8 @@ internal sealed class SwitchMoves(
     {
         var term = steps.NextTerm(pair);
 
-        // A failover, or a switch that has begun, skips this check, because a holder that releases the identity needs no revocation.
+        // Check that Kubernetes accepts a write of the ConfigMap that revokes holder records. A failover, or a switch that has begun, skips
+        // the check, because a holder that gives up the identity by itself needs no revocation.
         if (request.Policy.ChecksTermBeforeHandover && !course.HasBegun)
         {
             await steps.CheckTermAsync(pair, term, cancellationToken);
@@ -104,7 +105,8 @@ internal sealed class SwitchMoves(
     /// <summary>Gives the target an identity that no member holds, once it is certain that no machine votes with it.</summary>
     private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember target, CancellationToken cancellationToken)
     {
-        // A resumed switch keeps its term, which ties the records of the source and the target together.
+        // A resumed switch reuses its term (the switch number in the holder records), which shows that the source's and the target's
+        // records belong to the same switch.
         var source = Handover.Find(observed).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
 
@@ -227,7 +229,8 @@ internal sealed class SwitchMoves(
         CancellationToken cancellationToken
     )
     {
-        // A failover's guard always throws if this is the node that the failover chose. TerminationOptions has no such check for that node.
+        // In a failover, ConfirmAsync throws if the unresponsive target is the node that the failover chose. The TerminationOptions for
+        // that node lack this check, so it is made here.
         await request.Guard.ConfirmAsync(pair, target, cancellationToken);
         if (!course.HasBegun)
         {
@@ -235,7 +238,7 @@ internal sealed class SwitchMoves(
         }
     }
 
-    /// <summary>Terminates a member that may have the identity, and revokes its record with a newer term.</summary>
+    /// <summary>Terminates a member that may have the identity, and revokes its holder record.</summary>
     private async Task<MoveResult> EndAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
         if (course.Memory.Ends == MaxEnds)
@@ -246,7 +249,7 @@ internal sealed class SwitchMoves(
         course.NoteMove();
         if (member == pair.Rival)
         {
-            // A rival had no right to the identity, so it does not become the fallback.
+            // The rival is the older of two recorded holders. It had no right to the identity, so it does not become the fallback.
             return await TerminateAsync(pair, member, pair.NewestTerm, cancellationToken);
         }
 
@@ -254,7 +257,7 @@ internal sealed class SwitchMoves(
         return await TerminateAsync(pair, member, steps.NextTerm(pair), cancellationToken);
     }
 
-    /// <param name="term">Records of earlier terms are revoked.</param>
+    /// <param name="term">The term to write to the ConfigMap. Holder records with a lower term are revoked.</param>
     private async Task<MoveResult> TerminateAsync(PairObservation pair, PairMember member, long term, CancellationToken cancellationToken)
     {
         var mayWork = course.StateOf(pair, member) is not (MemberState.Taking or MemberState.Hung);
@@ -271,7 +274,7 @@ internal sealed class SwitchMoves(
             await ladder.UnblockHolderAsync(pair, cancellationToken);
         }
 
-        // The new term may also have revoked the record of a holder that keeps running.
+        // Raising the term may also have revoked the record of a holder that keeps running, so renew that record.
         if (pair.Voter is { } voter && voter.Node != member.Node)
         {
             var isRevoked = PairObservation.TermOf(voter) < term;

@@ -5,7 +5,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>The state of one switch: its current target, and whether it may fall back to the other node.</summary>
 internal sealed class SwitchProgress(SwitchRequest request, RunClock clock)
 {
-    /// <summary>Each of two nodes gets two attempts.</summary>
+    /// <summary>The maximum number of attempts while no node has the identity: two for each of the two nodes.</summary>
     private const int MaxAttempts = 4;
 
     private int _failures;

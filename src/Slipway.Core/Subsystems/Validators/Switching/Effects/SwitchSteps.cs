@@ -6,7 +6,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Executes the individual changes of a switch, and records each in the journal. The caller holds the validator's lock.</summary>
+/// <summary>
+/// Executes the individual changes of a switch, and records each in the journal. The caller holds the validator's lock. The term is a
+/// counter that increases with every switch; a holder record is revoked if its term is lower than the ConfigMap's.
+/// </summary>
 internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     public long NextTerm(PairObservation pair) => Handover.NextTerm(pair, time.GetUtcNow());
@@ -17,7 +20,8 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
     {
         if (pair.Identity != pair.AccountIdentity && pair.Identity != pair.LastIdentity)
         {
-            // Record the voting identity first. After the release, nothing else would show the vote account's previous identity.
+            // During an identity change, first save the voting identity in the ConfigMap. The vote account already names the new identity,
+            // so nothing would show the old identity once the holder has given it up.
             await WriteTermAsync(pair, pair.Term, "note the identity that votes", cancellationToken);
         }
 
@@ -42,7 +46,10 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         }
     }
 
-    /// <summary>Makes a member release the identity. A member that already has released it only returns its vote history.</summary>
+    /// <summary>
+    /// Makes a member release the staked identity, which switches its client to the unstaked key, and returns its vote history. A member
+    /// that has already done so only returns the history.
+    /// </summary>
     public async Task<(PairMember Member, IReadOnlyList<string> History)> ReleaseAsync(
         PairObservation pair,
         PairMember member,

@@ -7,13 +7,15 @@ namespace Slipway.Core.Validators.Effects;
 internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog log, RunClock clock)
 {
     /// <summary>
-    /// The number of slots to watch. After this many, the vote account would show a vote that is too new to come from a previous holder.
+    /// The number of slots to watch for votes. The previous holder's last votes land within the first few slots, so a later vote shows that
+    /// another machine uses the identity.
     /// </summary>
     public const int WatchedSlots = 24;
 
     /// <summary>
-    /// A holder without a vote history waits until this many further slots are final, because the client never votes on a final slot. The
-    /// margin covers a previous holder that was some slots ahead of its spare and voted up to the end of a leader's four slots.
+    /// A node without a vote history takes the identity only when this many slots after the start of the watch are final. The client never
+    /// votes on a final slot, so it cannot vote twice. The margin allows for a previous holder that was some slots ahead of its spare and
+    /// voted up to the end of a leader's four slots.
     /// </summary>
     private const int QuietSlots = 32;
 
@@ -52,7 +54,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             var slotBefore = search.ReplayedSlot;
             var (obstacle, asked) = await clock.AskAsync(() => PollAsync(search.CheckAsync, s_round, cancellationToken));
 
-            // Leader slots and their margins may last longer than one round. Without a holder, keep polling so that no time is lost.
+            // Leader slots and their margins may last longer than one round of polling. While no node votes, keep polling instead of
+            // observing the pair again, which would cost time.
             var mayKeepWaiting = pair.Voter is null && search.ReplayedSlot != slotBefore && !asked.IsAfter(began, s_waitTimeout);
             if (obstacle is null || !mayKeepWaiting)
             {
@@ -106,8 +109,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     }
 
     /// <summary>
-    /// Watches the vote account for a number of slots, because a node with a stalled replay sees no votes however long it waits. Without a
-    /// vote history, it also waits until every slot that a previous holder could have voted on is final.
+    /// Watches the vote account to confirm that no machine votes with the identity. The watch is measured in slots, not time, because a
+    /// node with a stalled replay never sees votes. Without a vote history, it also waits until every slot that a previous holder could
+    /// have voted on is final.
     /// </summary>
     /// <param name="vacancy">Receives the result of a completed watch.</param>
     /// <returns>
@@ -151,7 +155,10 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     private Task<string?> WatchOneRoundAsync(SilenceWatch watch, CancellationToken cancellationToken) =>
         WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, s_round, cancellationToken);
 
-    /// <summary>Continues an earlier watch if there was one, and otherwise starts at the baseline.</summary>
+    /// <summary>
+    /// Returns the slot at which the watch starts: the start of an earlier completed watch, or else the baseline's newest slot. Null if
+    /// there is neither.
+    /// </summary>
     private static long? FindFirstSlot(Vacancy vacancy)
     {
         if (vacancy.SilentSince is { } slot)
@@ -195,7 +202,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// Checks whether an unresponsive holder still votes. Unlike <see cref="SeesVotesAsync"/>, it returns immediately if the last vote is
     /// old.
     /// </summary>
-    /// <returns>Null if the witness gives no clear result in time.</returns>
+    /// <returns>Null if the observing node gives no clear result in time.</returns>
     public async Task<bool?> KeepsVotingAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
     {
         long? firstSlot = null;

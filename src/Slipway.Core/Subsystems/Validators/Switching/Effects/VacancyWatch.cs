@@ -22,7 +22,8 @@ internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
         CancellationToken cancellationToken
     )
     {
-        // Start the watch at the observed slot only if there is no source, because a source may have voted after that observation.
+        // The watch may start at the slot of the last observation only if no member has just given up the identity. Such a member may have
+        // voted after that observation.
         var baseline = !take.HasSource && take.Target.IsLevel ? take.Target.Votes : null;
         var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
         var vacancy = new Vacancy(HasHistory: take.History.Count > 0, IsFresh: wasJustReleased, Baseline: baseline);
@@ -36,7 +37,7 @@ internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
     /// <summary>Returns the slot since which the last watch saw no vote, unless the identity may have had a holder since.</summary>
     private long? FindProvenSilence(long term, HolderRecord? targetRecord)
     {
-        // Every change of holder changes the term or the target's record.
+        // Every change of holder changes the term (the counter of switches) or the target's holder record.
         if (_lastWatch is null || _lastWatch.Term != term || _lastWatch.TargetRecord != targetRecord)
         {
             return null;

@@ -7,14 +7,17 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Saves the end of a client's log in the run's directory before its pod is deleted. Failures are ignored.</summary>
 internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
-    /// <summary>Large enough to include a panic, which is followed by a backtrace and by the output of other threads.</summary>
+    /// <summary>
+    /// The number of log lines to save. It is large enough to include a panic, which is followed by a backtrace and by the output of other
+    /// threads.
+    /// </summary>
     private const int MaxLines = 1000;
 
     private const int LongestLine = 1000;
 
     private const int LongestCause = 400;
 
-    /// <summary>Short, because a failover waits until the log is saved.</summary>
+    /// <summary>The timeout for saving the log. It is short, because a failover waits for it.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1.5);
 
     public static ClientLogKeeper For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock.Time);

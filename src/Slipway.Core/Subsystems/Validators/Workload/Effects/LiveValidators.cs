@@ -14,7 +14,10 @@ internal static class LiveValidators
         public async Task<PodView?> FindPodAsync(ManifestId pod, CancellationToken cancellationToken) =>
             PodView.From(await kubernetes.GetAsync(pod, cancellationToken));
 
-        /// <returns>The term is 0 when the ConfigMap is missing or damaged.</returns>
+        /// <returns>
+        /// The term (the counter that increases with every switch) and the last holder's identity, from the validator's ConfigMap. The term
+        /// is 0 if the ConfigMap is missing or damaged.
+        /// </returns>
         public async Task<(long Term, string LastIdentity)> ReadTermAsync(ValidatorSpec validator, CancellationToken cancellationToken)
         {
             var map = await kubernetes.GetAsync(ValidatorObjects.Term(validator.Name, validator.Namespace, 0).Id, cancellationToken);
