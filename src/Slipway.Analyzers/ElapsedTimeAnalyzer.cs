@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Slipway.Analyzers;
 
 /// <summary>
-/// Rejects code that measures elapsed time manually. BannedSymbols.txt cannot do this, because all its entries share one rule, which is
-/// disabled in the folders that have side effects.
+/// Rejects direct use of Stopwatch and similar timing APIs outside Slipway.Core.Timing. BannedSymbols.txt cannot do this, because all its
+/// entries share one diagnostic rule, which is disabled in the folders whose code has side effects.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ElapsedTimeAnalyzer : DiagnosticAnalyzer

@@ -17,7 +17,9 @@ using Slipway.Core.Ports;
 namespace Slipway.Cli;
 
 /// <summary>Parses a command line, runs the command and returns the exit code.</summary>
-/// <param name="rehearse">Passed to <see cref="CommandTree.Build"/>.</param>
+/// <param name="rehearse">
+/// The 'rehearse' command, which runs commands against simulated machines. Passed to <see cref="CommandTree.Build"/>.
+/// </param>
 public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? rehearse = null)
 {
     /// <summary>The time that a command has to stop cleanly after Ctrl-C or SIGTERM.</summary>
@@ -116,7 +118,9 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         return runsCommand && MistypedOption.Find(parsed) is not null;
     }
 
-    /// <summary>Returns null unless help was requested for a command that Slipway has under another name.</summary>
+    /// <summary>
+    /// If help was requested for a command that Slipway has under another name, returns the suggestion for it; otherwise null.
+    /// </summary>
     private static CommandGuess? FindGuessInHelpRequest(ParseResult parsed) =>
         parsed.Action is HelpPage ? CommandGuesses.Find(parsed) : null;
 
@@ -155,7 +159,8 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
     private async Task<int> RunAsync(SlipwayCommand command, ParseResult parsed, CancellationToken cancellationToken)
     {
         var settings = GlobalSettings.From(parsed, _globals, environment);
-        // With --progress json, standard output is a stream of documents, and a failure stays its last line.
+        // With --progress json, standard output is a stream of documents. The result is then not buffered, so that an error remains the
+        // last line.
         using var output = new CliOutput(environment, settings, new Redactor()) { HoldsResult = settings.Progress != ProgressMode.Json };
         output.Warnings.DefersFindings = command.ShowsPlan;
         var context = new CommandContext(parsed, settings, output, environment);

@@ -69,7 +69,10 @@ public sealed record CliEnvironment
         };
     }
 
-    /// <summary>Serial consoles and new pseudo-terminals report a size of 0, which means that the size is unknown.</summary>
+    /// <summary>
+    /// Applies the minimum terminal size, and replaces 0 with the default. Serial consoles and new pseudo-terminals report 0 for an unknown
+    /// size.
+    /// </summary>
     internal static (int Width, int Height) NormalizeSize(int width, int height) =>
         (width > 0 ? Math.Max(width, MinWidth) : DefaultWidth, height > 0 ? Math.Max(height, MinHeight) : DefaultHeight);
 

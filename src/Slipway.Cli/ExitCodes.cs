@@ -25,7 +25,7 @@ public static class ExitCodes
     /// <summary>Slipway stopped because continuing could have lost data, quorum or a node.</summary>
     public const int Unsafe = 7;
 
-    /// <summary>128 + SIGINT, as shells do.</summary>
+    /// <summary>128 + SIGINT, following the shell convention.</summary>
     public const int Interrupted = 130;
 
     public static int For(FailureReason reason) =>

@@ -16,13 +16,13 @@ public sealed record GlobalSettings
 
     public bool Color { get; init; } = true;
 
-    /// <summary>From the option or the variable; null when neither is set.</summary>
+    /// <summary>The state directory from --state-dir or SLIPWAY_STATE_DIR; null when neither is set.</summary>
     public string? StateFolder { get; init; }
 
-    /// <summary>From the option alone; <see cref="RequestTimeoutSetting"/> also reads the variable.</summary>
+    /// <summary>The value of --request-timeout only. <see cref="RequestTimeoutSetting"/> also reads the environment variable.</summary>
     public TimeSpan? RequestTimeout { get; init; }
 
-    /// <summary>As typed; each may be a list with commas.</summary>
+    /// <summary>The values of --endpoints as typed. Each may be a comma-separated list.</summary>
     public IReadOnlyList<string> Endpoints { get; init; } = [];
 
     public bool Verbose { get; init; }

@@ -112,7 +112,8 @@ internal sealed record AffinityConfig
     public IReadOnlyList<int> Irq { get; init; } = [];
 
     /// <summary>
-    /// CPUs for receive packet steering (RPS), which share each RX queue's work after XDP. A single-queue NIC needs this.
+    /// CPUs for receive packet steering (RPS), which share each RX queue's work after XDP. A single-queue NIC needs RPS to use more than
+    /// one CPU.
     /// </summary>
     public IReadOnlyList<int> Rps { get; init; } = [];
 
@@ -129,7 +130,7 @@ internal sealed record AffinityConfig
 /// </summary>
 internal sealed record QuarantineConfig
 {
-    /// <summary>SLW_QUARANTINE_CPUS of bpf/solana_xdp.h.</summary>
+    /// <summary>The maximum number of quarantine CPUs (SLW_QUARANTINE_CPUS in bpf/solana_xdp.h).</summary>
     public const int MaxCpus = 8;
 
     public required IReadOnlyList<int> Cpus { get; init; }

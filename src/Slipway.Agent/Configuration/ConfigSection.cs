@@ -11,7 +11,8 @@ namespace Slipway.Agent.Configuration;
 internal sealed class ConfigSection(ConfigValue place)
 {
     /// <summary>
-    /// Far more keys than any valid object has. Each finding costs a pass over the file, so their number must be bounded.
+    /// The key limit per object, far above what any valid object has. Each unknown key costs a pass over the file, so the count must be
+    /// bounded.
     /// </summary>
     private const int MaxKeys = 64;
 

@@ -16,7 +16,7 @@ internal sealed record StakeConfig
     /// <summary>The timeout for one complete response.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>In SOL; a node with less does not count as staked.</summary>
+    /// <summary>The minimum stake, in SOL, for a node to count as staked.</summary>
     public long MinimumSol { get; init; } = 1;
 
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed record FilterPlan
 
     private const int HighestWeight = 7;
 
-    /// <summary>The maximum number of own addresses per address family (SLW_OWN_MAX in bpf/solana_xdp.h).</summary>
+    /// <summary>The maximum number of this node's addresses per address family (SLW_OWN_MAX in bpf/solana_xdp.h).</summary>
     private const int MaxOwn = 8;
 
     public required FilterMode Mode { get; init; }
@@ -34,8 +34,8 @@ internal sealed record FilterPlan
     public required PlannedPeers Peers { get; init; }
 
     /// <summary>
-    /// True if the stake table contains an address of this node. The table then belongs to the right Solana cluster, and senders missing
-    /// from it are unknown senders.
+    /// True if the stake table contains an address of this node, which shows that the table describes the right Solana cluster. Senders
+    /// missing from the table can then be treated as unknown.
     /// </summary>
     public bool IsInStakeTable { get; init; }
 
@@ -135,7 +135,7 @@ internal sealed record FilterPlan
                 .. Networks(config.Banned, PeerClass.Banned),
                 .. Networks(config.Known, PeerClass.Known),
             ],
-            // The program checks networks only for addresses without an entry of their own, so a gossip entry would override the ban.
+            // Omit banned addresses. The program looks up the exact address before the networks, so a peer entry would override the ban.
             config.Banned.Count == 0
                 ? stake.Stakes
                 : [.. stake.Stakes.Where(entry => !IsIn(config.Banned, entry.Address))]

@@ -24,8 +24,8 @@ internal interface IDataplane : IDisposable
     void Beat();
 
     /// <summary>
-    /// Scales the rate limit of each flooded pool by its share. In guard mode, only packets from banned sources and in those pools are
-    /// dropped. Never throws.
+    /// Scales the rate limit of each flooded pool (a rate limit shared by a group of senders) by the given factor. In guard mode, only
+    /// these pools and bans are enforced. Never throws.
     /// </summary>
     void SetFloods(IReadOnlyDictionary<PoolId, double> shares);
 

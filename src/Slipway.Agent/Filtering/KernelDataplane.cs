@@ -15,7 +15,7 @@ namespace Slipway.Agent.Filtering;
 /// </summary>
 internal sealed class KernelDataplane(string objectPath, string pins) : IDataplane
 {
-    // The XdpSlotPoller thread polls the followed interfaces concurrently with the agent's loop.
+    // The XdpSlotPoller thread polls the interfaces with SlotPolicy.Follow concurrently with the agent's loop.
     private readonly Lock _gate = new();
     private readonly Nics _nics = new();
     private readonly Dictionary<uint, string> _names = [];
@@ -118,7 +118,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         }
 
         filter.ScalePools(shares);
-        // The order of the two steps matters: the program must not enforce all pools in between.
+        // Keep the order of the two steps in each branch. Otherwise the program would briefly enforce the rate limits of all pools.
         if (mode == FilterMode.Guard)
         {
             filter.SparePools(PoolId.All.Where(pool => !shares.ContainsKey(pool)));

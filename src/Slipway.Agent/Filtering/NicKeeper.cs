@@ -12,13 +12,19 @@ namespace Slipway.Agent.Filtering;
 /// </summary>
 internal sealed class NicKeeper(NodeFilter node)
 {
-    /// <summary>The backoff after a failed attach to a followed slot, which would otherwise be retried every few milliseconds.</summary>
+    /// <summary>
+    /// The backoff after a failed attach on an interface with SlotPolicy.Follow. Without it, the attach would be retried every few
+    /// milliseconds.
+    /// </summary>
     private const long RestMilliseconds = 1000;
 
     private readonly Dictionary<int, ManagedNic> _kept = [];
     private bool _isDetachedFromOthers;
 
-    /// <summary>True if any interface follows another program's XDP slot. Such slots must be polled between the agent's rounds.</summary>
+    /// <summary>
+    /// True if the filter is set to run in front of another XDP program on any interface. Such interfaces must be polled between the
+    /// agent's rounds.
+    /// </summary>
     public bool Follows { get; private set; }
 
     public IReadOnlyList<InterfaceStatus> Keep(
@@ -37,7 +43,9 @@ internal sealed class NicKeeper(NodeFilter node)
         return [.. wanted.Select(entry => KeepAttached(entry.Nic, entry.Slot, problem))];
     }
 
-    /// <summary>Attaches the filter to each followed slot whose owner attached or replaced its program since the last poll.</summary>
+    /// <summary>
+    /// Reattaches the filter on each interface with SlotPolicy.Follow whose other XDP program was attached or replaced since the last poll.
+    /// </summary>
     public void PollFollowed(Nics nics)
     {
         var now = Environment.TickCount64;
@@ -101,7 +109,7 @@ internal sealed class NicKeeper(NodeFilter node)
     /// </summary>
     private void DetachFromOthers(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted, IReadOnlyList<Nic> all, Action<string> problem)
     {
-        // ReleaseOthers skips only interfaces that have a guard object, so create one for each wanted interface first.
+        // ReleaseOthers skips only interfaces that have an AttachedInterface, so create one for each wanted interface first.
         foreach (var (nic, slot) in wanted)
         {
             GetOrAdd(nic, slot);

@@ -43,7 +43,8 @@ internal static class PlannedLimits
             var reserves = PeerReserves.Beside(pool);
             var isSourceSoft = group == PeerGroup.Unknown && !cap.IsConfigured && pool.Limit is not null;
 
-            // As a hard limit, the default for one unknown sender is too low for a validator.
+            // Without this node in the stake table, unknown senders may be validators, and the default per-sender limit is too low for
+            // them. So apply a per-sender limit then only if it is soft or explicitly configured.
             var source = isOurs || isSourceSoft || cap.IsConfigured ? cap.Limit : null;
             return new LimitStatus
             {

@@ -11,15 +11,15 @@ namespace Slipway.Agent.Filtering;
 /// </summary>
 internal sealed class XdpSlotPoller : IDisposable
 {
-    /// <summary>One poll takes about ten microseconds.</summary>
+    /// <summary>The default time between polls. One poll takes about ten microseconds.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Used on kernels that do not report program loads.</summary>
+    /// <summary>The time between polls on kernels that do not report program loads.</summary>
     private static readonly TimeSpan s_intervalWithoutEvents = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// Faster polling gains nothing: an update holds the kernel's lock for a grace period of five milliseconds or more, and a poll that
-    /// starts meanwhile resumes as soon as the lock is released.
+    /// The time between polls after a program load. Faster polling gains nothing, because replacing a program holds a kernel lock for five
+    /// milliseconds or more, and a poll blocks until that lock is released.
     /// </summary>
     private static readonly TimeSpan s_intervalAfterEvent = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan s_eventLasts = TimeSpan.FromSeconds(1);

@@ -1,22 +1,26 @@
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Tracks a flood in one pool and adapts the pool's rate limit to the node's capacity. A full ring or socket drops packets of every sender,
-/// so per-peer reserves help only while the pool passes less than the node can handle.
+/// Tracks a flood in one pool (a group of senders that share a rate limit), and adapts that limit to the node's capacity. A full RX ring or
+/// socket drops packets of every sender, so the rates reserved for individual peers help only while the node keeps up.
 /// </summary>
 internal sealed class Flood(string cause, TimeProvider time)
 {
     /// <summary>
-    /// The lowest share, because the loss may have a cause that no rate limit can fix. One eighth still allows normal mainnet traffic.
+    /// The lowest <see cref="Share"/>. Shrinking stops here, because the loss may have a cause that no rate limit can fix. One eighth still
+    /// allows normal mainnet traffic.
     /// </summary>
     public const double MinShare = 1.0 / 8;
 
-    /// <summary>The highest share. Shrinking from a larger share would take too long when the flood grows.</summary>
+    /// <summary>The highest <see cref="Share"/>. Shrinking from a larger value would take too long when the flood grows.</summary>
     public const double MaxShare = 8;
 
     private const double Growth = 0.01;
 
-    /// <summary>A loss of 0.1 % cuts the pool by 1.6 %. Cuts and growth then balance at a loss below 0.1 %.</summary>
+    /// <summary>
+    /// The factor from loss ratio to rate limit reduction: a loss of 0.1 % lowers the limit by 1.6 %. Reduction and growth then balance at
+    /// a loss below 0.1 %.
+    /// </summary>
     private const double CutPerLoss = 16;
 
     private const double MaxCut = 0.1;
@@ -24,7 +28,10 @@ internal sealed class Flood(string cause, TimeProvider time)
     /// <summary>The flood is over when the traffic has been normal for this time.</summary>
     private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(10);
 
-    /// <summary>The flood is also over when nothing has confirmed it for this time, because the node may keep up with it by now.</summary>
+    /// <summary>
+    /// The flood is also over when <see cref="IsIndicatedBy"/> has been false for this time, because the node may be keeping up with the
+    /// traffic.
+    /// </summary>
     private static readonly TimeSpan s_unconfirmed = TimeSpan.FromMinutes(10);
 
     private long _abnormalAt;
@@ -52,7 +59,7 @@ internal sealed class Flood(string cause, TimeProvider time)
         return traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers;
     }
 
-    /// <param name="maxShare">How far the pool may grow beyond its limit while the node keeps up.</param>
+    /// <param name="maxShare">The highest factor to which the pool's rate limit may grow while the node keeps up.</param>
     public void Update(PoolTraffic traffic, double maxShare)
     {
         if (traffic.IsAbnormal)
@@ -79,7 +86,7 @@ internal sealed class Flood(string cause, TimeProvider time)
 
         if (!traffic.HasOwnLoss)
         {
-            // Beyond its limit, a pool grows only while it still rejects packets.
+            // Grow beyond the configured limit only while the pool still rejects packets.
             var grown = Share * (1 + Growth);
             return traffic.Rejected > 0 ? grown : Math.Min(grown, Math.Max(Share, 1));
         }
@@ -92,8 +99,8 @@ internal sealed class Flood(string cause, TimeProvider time)
             return share;
         }
 
-        // Cut below the handled rate so that the node's full queues can drain. A pool that is already that small is left unchanged, because
-        // the remaining loss comes from a burst that has not ended yet.
+        // Lower the limit below the rate that the node handles, so that its full queues can drain. A limit that is already that low is left
+        // unchanged, because the remaining loss comes from a burst that has not ended yet.
         var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
         return Math.Min(Math.Max(handledShare, share / 2) * (1 - cut), share);
     }

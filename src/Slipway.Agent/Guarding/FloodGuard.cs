@@ -16,11 +16,15 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     /// <summary>The time between readings when packet loss has just begun. Every moment until a flood is detected costs packets.</summary>
     public static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>An armed program stops rate limiting after this long without a heartbeat, because only the agent can disarm it.</summary>
+    /// <summary>
+    /// The time without a heartbeat after which the XDP program stops rate limiting in guard mode. It is short, because only the agent can
+    /// detect the end of a flood.
+    /// </summary>
     public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// The lowest loss per reading that counts. Less is noise, such as stray packets to a socket not yet classified as unread.
+    /// The minimum number of lost packets per reading that counts as loss. Less is noise, such as stray packets to a send-only socket that
+    /// has not been recognized as such yet.
     /// </summary>
     public const int MinLoss = 25;
 

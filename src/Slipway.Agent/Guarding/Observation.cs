@@ -12,7 +12,10 @@ namespace Slipway.Agent.Guarding;
 /// <param name="before">The counters at the start of the observation.</param>
 internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvider time)
 {
-    /// <summary>The size of the Misra-Gries summary, which retains every sender with more than one in this many samples.</summary>
+    /// <summary>
+    /// The number of senders tracked by the Misra-Gries heavy-hitters algorithm. It retains every sender with more than 1/256 of the
+    /// samples.
+    /// </summary>
     private const int KeptSenders = 256;
 
     private const int ReportedSenders = 20;

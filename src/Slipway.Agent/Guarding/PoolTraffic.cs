@@ -41,13 +41,14 @@ internal sealed record PoolTraffic
     /// </summary>
     public required double OwnLoss { get; init; }
 
-    /// <summary><see cref="OwnLoss"/> per packet that got past the filter.</summary>
+    /// <summary><see cref="OwnLoss"/> divided by the number of the pool's packets that passed the filter.</summary>
     public required double LossRatio { get; init; }
 
     public bool HasOwnLoss => OwnLoss >= FloodGuard.MinLoss;
 
     /// <summary>
-    /// True if the traffic exceeds half of the pool's limit. A default limit is twice the highest rate expected of legitimate senders.
+    /// True if the traffic exceeds half of the pool's limit, or the expected legitimate rate if the pool is unlimited. A default limit is
+    /// twice the highest rate expected of legitimate senders.
     /// </summary>
     public bool IsAbnormallyHigh => Sent > NormalRate;
 
@@ -65,7 +66,7 @@ internal sealed record PoolTraffic
                 return (double)limit / LimitTable.Headroom;
             }
 
-            // Even if the pool is unlimited, a flood must activate the payload checks and the per-source limits.
+            // An unlimited pool needs a threshold too, because a flood must activate the payload checks and the per-source limits.
             var hasDefault = LimitTable.Roles.Contains(Pool.Role) && LimitTable.Groups.Contains(Pool.Group);
             return hasDefault ? LimitTable.HonestRate(Pool.Role, Pool.Group, LimitScope.Total) : double.PositiveInfinity;
         }

@@ -11,7 +11,10 @@ namespace Slipway.Agent.Guarding;
 /// </summary>
 internal sealed class ValidatorSockets(TimeProvider time)
 {
-    /// <summary>A socket counts as unread if its queue has been non-empty for this long and has never been seen to shrink.</summary>
+    /// <summary>
+    /// A socket on a port with the generic role Guarded counts as send-only if its receive queue has been non-empty for this long and has
+    /// never been seen to shrink.
+    /// </summary>
     public static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(10);
 
     private Dictionary<ulong, Watched> _byInode = [];
@@ -28,7 +31,7 @@ internal sealed class ValidatorSockets(TimeProvider time)
     }
 
     /// <param name="sockets">All UDP sockets of the node.</param>
-    /// <returns>The datagrams that the validator's read sockets dropped since the last call, by the role of the socket.</returns>
+    /// <returns>The number of datagrams dropped since the last call, by port role. Send-only sockets are excluded.</returns>
     /// <remarks>
     /// A socket seen for the first time reports all drops since it was opened. The first call therefore includes drops from before the
     /// agent started. They have no effect: callers cap these counts by the growth of the node's counter, which is zero at first.

@@ -17,7 +17,9 @@ internal sealed partial class AgentLoop
     /// <summary>Why staked senders are not guaranteed priority, or null if they are.</summary>
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
-    /// <summary>Reads packet loss and updates the guard. Runs in each round, and also between rounds unless the filter is off.</summary>
+    /// <summary>
+    /// Reads packet loss and updates flood detection. Runs in each round, and also between rounds unless the filter is off.
+    /// </summary>
     public void WatchLosses()
     {
         if (_plan is not null)
@@ -92,7 +94,9 @@ internal sealed partial class AgentLoop
         }
     }
 
-    /// <summary>Disarms the guard on exit, because a filter that outlives its agent must not stay armed.</summary>
+    /// <summary>
+    /// Clears all floods on exit. The XDP program outlives the agent, and must not keep enforcing the rate limits of a flood.
+    /// </summary>
     private void Disarm()
     {
         _guard.Reset("the agent ends");

@@ -29,7 +29,8 @@ internal sealed partial class AgentLoop
         var guard = _isPlanInKernel && IsGuarding ? _guard.Status : null;
         changed |= guard != _status?.Guard;
 
-        // The guard's reading is not reused: clients compute rates from the counters and WrittenAt, so both must be from the same moment.
+        // Read the counters again instead of reusing the flood guard's reading: clients compute rates from the counters and WrittenAt, so
+        // both must be from the same moment.
         var counters = Safely(dataplane.Counters);
         _status = new AgentStatus
         {

@@ -229,7 +229,7 @@ internal sealed partial class AgentLoop(
 
         if (outcomes.FirstOrDefault(outcome => outcome.IsFault) is { } refused)
         {
-            // A CPU has room for about 200 interrupts.
+            // The hint suggests more CPUs because each CPU has only about 200 interrupt vectors.
             _problems.Add($"affinity: {refused.Text}; give the profile's cpus.network more CPUs, and only CPUs that are online");
         }
     }

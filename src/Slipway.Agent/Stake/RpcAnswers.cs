@@ -51,7 +51,8 @@ internal sealed record ClusterNode
 internal sealed class RpcList<T>(Action<T> passOn) : Collection<T>
 {
     /// <summary>
-    /// Mainnet has about 6,000 entries. At this limit, with two addresses per node, one response fills half of a stake table.
+    /// The maximum number of entries per list; mainnet has about 6,000. A node can have two addresses, so one response fills at most half
+    /// of a stake table.
     /// </summary>
     private const int MaxEntries = StakeTable.MaxEntries / 4;
 

@@ -4,13 +4,13 @@ namespace Slipway.Agent.Stake;
 
 /// <summary>
 /// Holds the last valid stake table and prevents an unreachable, wrong or incomplete source from causing drops. Learned ports expire, and a
-/// table with mostly different stakeholders is accepted only after a delay. Timeouts use the monotonic clock.
+/// table with most of its stake at other addresses is accepted only after a delay. Timeouts use the monotonic clock.
 /// </summary>
 internal sealed class StakeKeeper
 {
     /// <summary>
-    /// The delay before another cluster's table is accepted; until then its nodes count as known peers. Also the minimum time that an
-    /// address keeps its stake after it disappears from responses.
+    /// How long a table that appears to belong to another Solana cluster is rejected; meanwhile its nodes count as known peers. Also the
+    /// minimum time that an address keeps its stake after it disappears from responses.
     /// </summary>
     private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
 
@@ -209,9 +209,9 @@ internal sealed class StakeKeeper
     }
 
     /// <summary>
-    /// Merges the response and returns every address seen today or the day before, each with its highest stake. Otherwise gaps in an RPC's
-    /// gossip, which look like departed nodes, would turn staked peers into unknown senders. Existing entries are never evicted: new
-    /// addresses fill free capacity, highest stake first, and unstaked addresses fill at most half of the table.
+    /// Merges the response into the history, and returns every address seen today or the day before with its highest stake. Without the
+    /// history, a temporary gap in an RPC's gossip data would turn staked peers into unknown senders. New addresses never evict existing
+    /// entries: they fill free capacity, highest stake first, and unstaked addresses are added only while the table is less than half full.
     /// </summary>
     private IReadOnlyList<StakedAddress> Remember(StakeTable table)
     {

@@ -86,7 +86,7 @@ internal sealed record StakeTable
 
     /// <summary>
     /// Whether the stake that both tables have at the same addresses is at least half of each table's total. Using both totals detects a
-    /// response that omits existing stakeholders as well as one that adds a few huge new ones.
+    /// response that omits existing staked nodes as well as one that adds a few huge stakes.
     /// </summary>
     public bool SharesMostStakeWith(StakeTable other)
     {

@@ -117,7 +117,8 @@ internal static class CommandGuesses
         var words = tokens.ConvertAll(token => token.Value);
         var hint = FindHint(words.Take(2));
 
-        // If the second word is a command, it is the object of the first. For example, 'reset validator' must not suggest resetting a node.
+        // If the second word is a Slipway command, look up the two words in reverse order instead of the first word alone. Otherwise 'reset
+        // validator' would suggest resetting a node.
         var namesObject = tokens is [_, { Type: TokenType.Command }, ..];
         hint ??= namesObject ? FindHint([words[1], words[0]]) : FindHint(words.Take(1));
         if (hint is null)

@@ -18,7 +18,7 @@ namespace Slipway.Cli.Commands;
 internal static class CommandTree
 {
     /// <param name="rehearse">
-    /// The real 'rehearse' command, passed by the rehearsal program. If null, 'rehearse' launches that program.
+    /// The implementation of 'rehearse', passed by the separate simulator executable. If null, 'rehearse' launches that executable.
     /// </param>
     public static RootCommand Build(SlipwayCommand? rehearse = null)
     {

@@ -11,7 +11,9 @@ namespace Slipway.Cli.Commands;
 /// <param name="width">The terminal's width, or <see cref="TextWrapping.Unlimited"/> for a pipe or a file.</param>
 internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 {
-    /// <summary>On a terminal, a longer name is printed on its own line, to leave room for the descriptions.</summary>
+    /// <summary>
+    /// The maximum width of the name column on a terminal. A longer name is printed on its own line, to leave room for the descriptions.
+    /// </summary>
     private const int LongestName = 24;
 
     public override bool ClearsParseErrors => true;

@@ -19,7 +19,7 @@ internal sealed class NodesOption : Option<string[]>
     }
 
     /// <summary>
-    /// Creates the option for a command that always covers the whole cluster, where it only gives the addresses to connect to.
+    /// Creates the option for a command that always covers the whole cluster. There, the option only gives the addresses to connect to.
     /// </summary>
     public static NodesOption ForFinding() =>
         new("without a spec, find the cluster at these addresses (default: those in the talosconfig)");

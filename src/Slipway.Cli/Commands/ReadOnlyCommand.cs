@@ -39,7 +39,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
             session = await _identity.AddKeysAsync(context, session, cancellationToken);
         }
 
-        // 'plan' reports a closed maintenance window, because 'up' would refuse to start.
+        // Apply the maintenance windows, so that 'plan' reports when 'up' would refuse to start outside them.
         session.Options = session.Options with { KeepsWindows = true };
         TalosconfigWarnings.Print(context, session);
         var run = session.ReadOnlyContext();

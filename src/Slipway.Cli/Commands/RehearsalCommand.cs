@@ -4,7 +4,9 @@ using Slipway.Core.Failures;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>Launches the rehearsal, a separate executable in the same directory that accepts the same command line.</summary>
+/// <summary>
+/// Launches slipway-rehearsal, the cluster simulator. It is a separate executable in the same directory that accepts the same command line.
+/// </summary>
 public sealed partial class RehearsalCommand : SlipwayCommand
 {
     public const string Summary = "Build a cluster on simulated machines. Needs no hardware or root access, and takes under a minute";

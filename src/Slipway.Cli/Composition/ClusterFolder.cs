@@ -67,7 +67,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var isOurs = file.Folder == Folder || (file.Use != FileUse.None && UserPaths.IsBelow(Folder, file.Path));
         if (!IsKnownKeyFile(file))
         {
-            // In a repository, CheckAsync reports the file.
+            // Warn here only outside a git repository. Inside a repository, CheckAsync reports the file.
             if (isOurs && state == GitState.Unknown && GitIgnore.IsUnlisted(file.Path))
             {
                 context.Output.Warn($"{file.Path} seems to have {file.Secret} in plain text; keep it out of version control");
@@ -76,7 +76,8 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             return;
         }
 
-        // The cluster's directory may become a repository later. Other directories get a .gitignore only if git would stage the key.
+        // In the cluster's directory, ignore the key even without a repository, because one may be created later. Elsewhere, ignore it only
+        // if git would stage it.
         var isExposed = state == GitState.Untracked || (isOurs && state != GitState.Ignored);
         if (isExposed && GitIgnore.TryAdd(file.Path))
         {

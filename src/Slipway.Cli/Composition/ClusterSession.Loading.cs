@@ -28,7 +28,7 @@ public sealed partial record ClusterSession
     /// <summary>Validity of the certificate for the run's own calls; longer than any run.</summary>
     private static readonly TimeSpan s_runIdentity = TimeSpan.FromDays(1);
 
-    /// <summary>Validity of the operator's certificates, as in talosctl.</summary>
+    /// <summary>Validity of the operator's certificates: one year, as in talosctl.</summary>
     internal static readonly TimeSpan OperatorIdentity = TimeSpan.FromHours(8760);
 
     /// <exception cref="BadInputException">The spec or its files have errors. The exception lists all findings.</exception>
@@ -44,7 +44,7 @@ public sealed partial record ClusterSession
         var warnings = read.Findings.ToList();
         if (request.IsCheck)
         {
-            // Other commands check these files when they use them.
+            // Only validation checks these files up front. Other commands check them when they use them.
             warnings.AddRange(NamedFiles.Check(spec, files.File));
         }
 
@@ -178,8 +178,8 @@ public sealed partial record ClusterSession
 
         context.Output.Redactor.Register([.. secrets.Secrets, .. builder.Texts, .. SecretsBeside(spec, request)]);
         DiagnosticsView.Write(context, findings);
-        // Use talosctl's key type for a faster start. With Ed25519 this bypasses .NET's TLS, which reads the whole system trust store
-        // before its first handshake.
+        // Use talosctl's key type for a faster start. An Ed25519 identity bypasses .NET's TLS stack, which reads the whole system trust
+        // store before its first handshake.
         var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], s_runIdentity, request.Time.GetUtcNow()).Pair;
         return (spec, CreateFleet(request, spec, secrets.Os.Certificate, identity));
     }
@@ -216,7 +216,7 @@ public sealed partial record ClusterSession
             Desired = desired,
             Folder = folder,
             Fleet = CreateFleet(request, desired.Spec, secrets.Os.Certificate, identity),
-            // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
+            // Network calls use the system clock even in a simulation, where the virtual clock could jump past their deadlines.
             Clusters = new KubernetesConnector(TimeProvider.System) { RequestTimeout = request.RequestTimeout, Proxy = request.Proxy },
             Helm = new HelmCli(program: null, folder.HelmHome, request.Time) { Proxy = request.Proxy },
             Factory = new Talos.Api.ImageFactoryClient(),
@@ -276,7 +276,9 @@ public sealed partial record ClusterSession
         return SecretsFactory.Create(spec.Talos, now, random, options);
     }
 
-    /// <summary>Resolves the path of a local chart. Allows the stub chart only for rehearsals, which use localhost.</summary>
+    /// <summary>
+    /// Resolves the path of a local Cilium chart. Allows the stub chart only with a loopback endpoint, which simulated clusters use.
+    /// </summary>
     private static ClusterSpec WithChart(ClusterSpec spec, SpecFolder files)
     {
         var chart = spec.Cilium.Chart;

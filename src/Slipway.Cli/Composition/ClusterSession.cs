@@ -32,7 +32,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
 
     public required IHelm Helm { get; init; }
 
-    /// <summary>Null when schematics need not be registered.</summary>
+    /// <summary>The Image Factory client; null when schematics need not be registered.</summary>
     public ImageFactoryClient? Factory { get; init; }
 
     /// <inheritdoc cref="RunPorts.Installers"/>

@@ -38,7 +38,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// </summary>
     public bool HasSecret { get; } =
         PlainSecrets.HasKey(Text)
-        // Even a damaged keypair holds most of its key.
+        // Count a malformed identity file too, because it still holds most of the private key.
         || (System.IO.Path.GetFileName(Path) == IdentitySecrets.FileName && Text.TrimStart() is ['[', ..])
         || (
             (Use != FileUse.None || PlainSecrets.LooksLikePatch(Text))
@@ -48,7 +48,10 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// <summary>Names the first secret, for a message.</summary>
     public string Secret => PlainSecrets.Find(Text) is [{ Length: > 0 } first, ..] ? $"a secret ({first})" : "a secret";
 
-    /// <summary>True if a clone needs this file, and no backup of the secrets file would replace it.</summary>
+    /// <summary>
+    /// True for a base config or another file that the spec names. A git clone needs such a file, and a backup of the secrets file does not
+    /// replace it.
+    /// </summary>
     public bool IsPartOfSpec => Use is FileUse.BaseConfig or FileUse.PartOfSpec;
 
     public bool IsEncrypted => SopsFile.IsEncrypted(Text);

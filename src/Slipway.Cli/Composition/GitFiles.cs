@@ -81,8 +81,9 @@ internal static class GitFiles
         limit.CancelAfter(s_timeout);
         try
         {
-            // Never run code from the repository: env avoids .NET's search for git in the working directory, and fsmonitor could name a
-            // program. Unset GIT_DIR, because inside a hook it would make git treat this directory as the repository root.
+            // Never run code from the repository. Starting git through env stops .NET from looking for it in the working directory, and
+            // core.fsmonitor is cleared because it can name a program. GIT_DIR is unset because inside a hook it would make git treat this
+            // directory as the repository root.
             var result = await CliWrap
                 .Cli.Wrap("/usr/bin/env")
                 .WithArguments(["-u", "GIT_DIR", "git", "-c", "core.fsmonitor=", "--literal-pathspecs", .. arguments])

@@ -38,7 +38,7 @@ public sealed record SpecInput
     /// <summary>The Talos endpoints that proxy calls to nodes that cannot be reached directly. Empty means the control planes.</summary>
     public IReadOnlyList<TalosEndpoint> Endpoints { get; init; } = [];
 
-    /// <summary>The clock, which is virtual in a rehearsal.</summary>
+    /// <summary>The clock, which is virtual for a simulated cluster.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Changes the spec before it is used.</summary>
@@ -60,7 +60,7 @@ public sealed record SpecInput
     /// </summary>
     internal bool RejectsPlainKeys { get; init; }
 
-    /// <summary>True when no config is sent and no secrets are saved.</summary>
+    /// <summary>True for a command that only validates: it sends no config and saves no secrets.</summary>
     public bool IsCheck { get; private init; }
 
     /// <summary>Kinds of keys to generate when there is no secrets file.</summary>

@@ -46,7 +46,7 @@ internal static class TalosconfigWarnings
     }
 
     /// <summary>
-    /// Warns about unknown endpoints that are listed together with control planes. If no control plane is listed, they may be a tunnel or a
+    /// Warns about endpoints that are not nodes of the spec, if the context also lists a control plane. Otherwise they may be a tunnel or a
     /// load balancer.
     /// </summary>
     private static void WarnOfEndpoints(CommandContext context, ClusterSpec spec, string path, string name, IReadOnlyList<string> endpoints)

@@ -18,7 +18,7 @@ public sealed record FailureReport
     /// <summary>ENOSPC: the disk is full; not a defect in Slipway.</summary>
     private const int NoSpace = 28;
 
-    /// <summary>EDQUOT.</summary>
+    /// <summary>EDQUOT: the disk quota is exceeded.</summary>
     private static int NoQuota => OperatingSystem.IsMacOS() ? 69 : 122;
 
     public required FailureReason Reason { get; init; }
@@ -61,7 +61,7 @@ public sealed record FailureReport
         var command = parsed.CommandResult.Command;
         var path = CommandPath(parsed);
 
-        // After a mistyped subcommand, its options are unknown too.
+        // Report a mistyped subcommand first, because it also makes that subcommand's options unknown.
         if (
             parsed.UnmatchedTokens is [[not '-', ..] first, ..]
             && MistypedOption.Find(parsed) is not null

@@ -18,7 +18,7 @@ internal sealed record ArmingReport
 
     public GuardStatus? Guard { get; init; }
 
-    /// <summary>Null when the agent reports no observation.</summary>
+    /// <summary>When the observation began; null when the agent reports no observation.</summary>
     public DateTimeOffset? Since { get; init; }
 
     public double ObservedSeconds { get; init; }

@@ -8,7 +8,7 @@ namespace Slipway.Cli.Filter;
 internal static class ArmingRules
 {
     /// <summary>
-    /// Up to one packet in this many is noise, because validator addresses can be spoofed and some nodes are misconfigured.
+    /// Drops of up to one packet in this many count as noise, because validator addresses can be spoofed and some nodes are misconfigured.
     /// </summary>
     private const ulong Noise = 1000;
 
@@ -53,7 +53,8 @@ internal static class ArmingRules
             yield break;
         }
 
-        // A stake table lowers the rate limits of unknown senders, so the time without the table says nothing about those limits.
+        // A stake table lowers the rate limits of unknown senders. If there is a table, count only the time observed with it, because only
+        // that time tested the lower limits.
         var hasTable = status.Stake is { Stale: null };
         var seen = TimeSpan.FromSeconds(Math.Max(hasTable ? report.SecondsWithStake : report.ObservedSeconds, 0));
         if (seen < minObserved)
@@ -95,7 +96,8 @@ internal static class ArmingRules
             yield break;
         }
 
-        // A sender that was unknown but is in the stake table now was a node that had just joined.
+        // Find senders that were rate limited as unknown but have since appeared in the stake table. They are legitimate nodes that had
+        // just joined.
         var nodes = tables
             .Peers.Where(peer => peer.Class is PeerClass.Known or PeerClass.Staked)
             .Select(peer => peer.Network)
@@ -160,8 +162,8 @@ internal static class ArmingRules
     private static bool IsOverSourceLimit(Reason reason) => reason is Reason.SourceLimit or Reason.QuarantineSource;
 
     /// <summary>
-    /// Whether one unknown sender may legitimately send at a high rate to this role. On gossip, TPU and RPC ports the validator itself
-    /// limits each unknown sender, and Solana never fragments packets.
+    /// Whether one unknown sender may legitimately send at a high rate to ports of this role. On gossip, TPU and RPC ports the validator
+    /// itself limits each unknown sender, and Solana never fragments packets.
     /// </summary>
     private static bool MayCarryFeeds(PortRole role) =>
         role is not (PortRole.Gossip or PortRole.Tpu or PortRole.TpuQuic or PortRole.Rpc or PortRole.Fragment);
@@ -177,7 +179,7 @@ internal static class ArmingRules
             // Suggest 'total', because a 'source' limit in the spec would be a hard limit and allow less than the pool does.
             (true, { IsSourceSoft: true }) => Describe("total", limit.TotalRate),
             (true, _) => Describe("source", limit?.SourceRate),
-            // The program counts drops by both shared limits for unknown senders under one reason, so suggest both.
+            // The XDP program counts drops by the 'newcomers' and 'total' limits under one reason, so suggest both.
             (_, { NewcomerRate: { } newcomers }) => $"{Describe("newcomers", newcomers)} or {Describe(".total", limit.TotalRate)}",
             _ => Describe("total", limit?.TotalRate),
         };

@@ -81,7 +81,7 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
             var protection = FilterProtection.Decide(hasExtension: !isMissing, isStopped: stopped is not null, agent);
             return report with
             {
-                // The problems explain an unknown state in more detail.
+                // Omit the cause of an unknown state, because Problems explains it in more detail.
                 Protection = protection.State == FilterState.Unknown ? FilterProtection.Unknown(cause: null) : protection,
                 Problems =
                     isMissing ? [protection.Cause!]
@@ -194,7 +194,7 @@ internal sealed record NodeFilterReport
     /// <summary>The step that installs the current extension on the node.</summary>
     internal NextStep Upgrade { get; init; } = NextStep.Run(AdvisedCommand.Up);
 
-    /// <summary>Null when not requested.</summary>
+    /// <summary>The filter's tables; null if they were not requested or could not be read.</summary>
     public AgentTables? Tables { get; init; }
 
     /// <summary>
@@ -207,7 +207,10 @@ internal sealed record NodeFilterReport
 
     public bool Healthy => Status is not null && Problems.Count == 0;
 
-    /// <summary>Lists the details behind <see cref="Protection"/>: the state of a guard that can arm, and a failing stake source.</summary>
+    /// <summary>
+    /// Lists the details behind <see cref="Protection"/>: whether guard mode is currently dropping packets, and any error of the stake
+    /// source.
+    /// </summary>
     public IEnumerable<string> ListNotes()
     {
         if (Protection.DropsFloods && Status?.DescribeGuard() is { } guard)

@@ -9,7 +9,7 @@ internal sealed record TopRow
 
     public required string Mode { get; init; }
 
-    /// <summary>Null in the first update, which has nothing to compare with.</summary>
+    /// <summary>All packets per second that the filter saw. Null in the first update, which has nothing to compare with.</summary>
     public double? Seen { get; init; }
 
     public double? Dropped { get; init; }

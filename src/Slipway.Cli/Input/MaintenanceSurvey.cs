@@ -85,7 +85,7 @@ internal static class MaintenanceSurvey
             ];
     }
 
-    /// <summary>Warns about the parts of a machine's image that its drafted entry lacks.</summary>
+    /// <summary>Warns about items in a machine's boot image that its drafted spec entry omits.</summary>
     /// <param name="spec">The spec to which the entry is added; null for a new spec.</param>
     public static void WarnAboutLosses(CommandContext context, DraftNode node, ClusterSpec? spec = null)
     {
@@ -124,7 +124,7 @@ internal static class MaintenanceSurvey
         return await ReadHardwareAsync(node, seen, cancellationToken);
     }
 
-    /// <summary>Reads what a draft needs to know about a machine, which may be blank or a running node.</summary>
+    /// <summary>Reads the hardware facts needed to draft a spec entry. The machine may be blank or a running node.</summary>
     public static async Task<SurveyedMachine> ReadHardwareAsync(ITalosNode node, NodeObservation seen, CancellationToken cancellationToken)
     {
         // Skip read-only disks such as boot media and CD drives, which cannot hold a system or data.

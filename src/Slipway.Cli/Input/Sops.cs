@@ -23,10 +23,10 @@ internal sealed partial class Sops(Func<string, string?> variable)
 {
     private const string Variable = "SLIPWAY_SOPS";
 
-    /// <summary>The exit code of sops when none of its keys fits.</summary>
+    /// <summary>The exit code of sops when no available key can decrypt the file.</summary>
     private const int NoKey = 128;
 
-    /// <summary>Long enough to type a PIN or touch a hardware key.</summary>
+    /// <summary>The timeout for one sops call, long enough to type a PIN or touch a hardware key.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
@@ -75,8 +75,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
     /// <exception cref="SlipwayException">sops is missing, fails or times out.</exception>
     public string EncryptLike(string model, string modelText, string text)
     {
-        // Encrypt as one binary value to preserve every byte. Before sops 3.12 a rule can leave even that value in plaintext, so the result
-        // is checked.
+        // Encrypt as one binary value to preserve every byte. Before sops 3.12, a rule in .sops.yaml can leave even that value in
+        // plaintext, so the result is checked.
         string[] arguments = ["--encrypt", "--input-type", "binary", "--output-type", "yaml", "--filename-override", model];
         var result = Run(model, arguments, text, Path.GetDirectoryName(model));
         var recipients = AgeRecipient().Matches(modelText).Select(match => match.Groups[1].Value).Distinct().ToList();

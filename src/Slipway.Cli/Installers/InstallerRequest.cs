@@ -60,7 +60,7 @@ internal sealed record InstallerRequest
             lines.AddRange(Image.KernelArguments.Select(argument => $"    - {YamlOutput.Quote(argument)}"));
         }
 
-        // Use installer-base, which contains no system. From Talos 1.14 on, the registry has no other installer image.
+        // Use the installer-base image, which contains no Talos system. From Talos 1.14 on, the registry has no other installer image.
         lines.AddRange("input:", "  baseInstaller:", $"    imageRef: ghcr.io/siderolabs/installer-base:{Image.Talos}");
         if (Image.SecureBoot)
         {

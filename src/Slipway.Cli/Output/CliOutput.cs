@@ -17,7 +17,7 @@ namespace Slipway.Cli.Output;
 /// </summary>
 public sealed class CliOutput : IDisposable
 {
-    // Very wide, because Spectre would break long lines at the width of its console.
+    // A console width that no line reaches, because Spectre would otherwise break long lines.
     private const int Unbroken = 100_000;
 
     private readonly RedactingWriter _out;
@@ -267,9 +267,7 @@ internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width,
     }
 }
 
-/// <summary>
-/// Removes control characters from all console text; keeps the codes of colours and of the live view.
-/// </summary>
+/// <summary>Escapes control characters in all console text, but keeps the control codes for colors and the live view.</summary>
 internal sealed class PlainTextHook : IRenderHook
 {
     public IEnumerable<IRenderable> Process(RenderOptions options, IEnumerable<IRenderable> renderables) =>

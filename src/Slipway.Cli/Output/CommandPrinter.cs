@@ -7,8 +7,8 @@ using Spectre.Console;
 namespace Slipway.Cli.Output;
 
 /// <summary>
-/// Completes the commands in messages so that they target this cluster when pasted. slipway commands get the current spec and state
-/// directory, and kubectl, helm and talosctl get the cluster's credentials. Logs, manifests and other data are not changed.
+/// Adds options to the commands that messages suggest, so that they target this cluster when pasted. slipway commands get the current spec
+/// and state directory, and kubectl, helm and talosctl get the cluster's credentials. Logs, manifests and other data are not changed.
 /// </summary>
 /// <remarks>
 /// Public types and stored records hold advice as plain text, so this class is also the only place that detects commands inside a sentence.
@@ -40,16 +40,18 @@ internal sealed partial class CommandPrinter
         "config redact",
     ];
 
-    /// <summary>Null until a command has read a spec.</summary>
+    /// <summary>The kubeconfig path to add to kubectl and helm commands; null until a command has read a spec.</summary>
     public string? Kubeconfig { get; set; }
 
-    /// <summary>Null until a command has opened a cluster that has a talosconfig.</summary>
+    /// <summary>
+    /// The talosconfig path to add to talosctl commands; null until a command has opened a cluster that has a talosconfig.
+    /// </summary>
     public string? Talosconfig { get; set; }
 
     /// <summary>The spec's path; null if it is the default cluster.yaml.</summary>
     public string? SpecFile { get; set; }
 
-    /// <summary>Null unless the command reads the cluster from a talosconfig.</summary>
+    /// <summary>Rewrites suggested commands to work without a spec; null unless the command reads the cluster from a talosconfig.</summary>
     public SpeclessCommands? WithoutSpec { get; set; }
 
     /// <summary>The state directory; null unless the command line specifies it.</summary>
@@ -73,7 +75,7 @@ internal sealed partial class CommandPrinter
     public static string Complete(IAnsiConsole console, string text) =>
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.Complete(text) : text;
 
-    /// <summary>Completes a standalone command.</summary>
+    /// <summary>Adds this cluster's options to a standalone command.</summary>
     public static string Line(IAnsiConsole console, string command) =>
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.AddOptions(command) : command;
 
@@ -105,7 +107,7 @@ internal sealed partial class CommandPrinter
             : text;
     }
 
-    /// <summary>Completes the commands in those fields of a result that contain advice.</summary>
+    /// <summary>Adds this cluster's options to the commands in a result's advice fields, such as 'hint' and 'fix'.</summary>
     public void CompleteAdvice(JsonNode? node, bool isAdvice = false)
     {
         switch (node)

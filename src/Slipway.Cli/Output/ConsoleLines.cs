@@ -12,11 +12,13 @@ internal static class ConsoleLines
     /// <summary>The length at which text is truncated, because a response can be megabytes long.</summary>
     private const int Longest = 4000;
 
-    /// <summary>Prints exactly one line, whatever the inserted texts contain. Commands in them are completed.</summary>
+    /// <summary>
+    /// Prints exactly one line, whatever the inserted texts contain. Adds this cluster's options to the commands in them.
+    /// </summary>
     public static void Line(this IAnsiConsole console, FormattableString markup) =>
         Write(console, markup, text => CommandPrinter.Complete(console, text));
 
-    /// <summary>Prints exactly one line of a log or record, without completing the commands in it.</summary>
+    /// <summary>Prints exactly one line of a log or record, without adding options to the commands in it.</summary>
     public static void DataLine(this IAnsiConsole console, FormattableString markup) => Write(console, markup, text => text);
 
     public static string Flatten(string text) =>

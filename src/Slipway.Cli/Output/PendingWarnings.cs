@@ -31,16 +31,16 @@ internal sealed class PendingWarnings(CliOutput output)
         PrintUnlessDeferred();
     }
 
-    /// <summary>Adds a warning that follows the findings and says that the command works despite them.</summary>
+    /// <summary>Adds a closing warning, printed after the findings, which says that the command works despite them.</summary>
     public void AddRemark(string remark)
     {
         _remark = remark;
         PrintUnlessDeferred();
     }
 
-    /// <summary>Holds back the warnings of a plan that <paramref name="refusal"/> repeats.</summary>
+    /// <summary>Defers the plan's warnings that <paramref name="refusal"/> repeats, so that they are not printed twice.</summary>
     /// <param name="refusal">The error that the command is expected to fail with; null if there is none.</param>
-    /// <returns>The plan to print.</returns>
+    /// <returns>The plan without the deferred warnings.</returns>
     public Plan HoldRepeated(Plan plan, SlipwayException? refusal)
     {
         var error = GetPrintedText(refusal?.Message, refusal?.Hint);
@@ -52,7 +52,7 @@ internal sealed class PendingWarnings(CliOutput output)
         return plan with { Warnings = [.. plan.Warnings.Where(text => !held.Exists(warning => warning.Text == text))] };
     }
 
-    /// <summary>Holds warnings about skipped nodes, except for nodes whose warning is already held back from the plan.</summary>
+    /// <summary>Defers warnings about skipped nodes, except for nodes that already have a deferred warning.</summary>
     public void HoldSkipWarnings(IReadOnlyList<PlanWarning> warnings)
     {
         var added = warnings.Where(warning => !_held.Exists(held => held.Node == warning.Node)).ToList();
@@ -94,7 +94,8 @@ internal sealed class PendingWarnings(CliOutput output)
             output.Message($"{finding.File}:{finding.Line}:{finding.Column}: {finding.Path}: see the error below");
         }
 
-        // A run can fail for another reason before it reaches the check that would refuse it.
+        // Drop only the deferred warnings that this error repeats, because the run may have failed for another reason than the expected
+        // one.
         _held.RemoveAll(warning => RepeatsWarning(error, warning));
         PrintHeld();
     }

@@ -3,7 +3,8 @@ using System.Text;
 namespace Slipway.Cli.Output;
 
 /// <summary>
-/// Buffers text until the end of the line or a flush, so that secrets written in pieces are found. Thread-safe.
+/// Redacts secrets from all text written to it. Buffers text until the end of the line or a flush, so that secrets written in pieces are
+/// found. Thread-safe.
 /// </summary>
 /// <param name="mayBeLost">
 /// True to ignore write errors on output that only people read, so that a run finishes even if its terminal closes or the log's disk is

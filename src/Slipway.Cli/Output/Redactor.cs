@@ -13,7 +13,9 @@ namespace Slipway.Cli.Output;
 /// </summary>
 public sealed partial class Redactor
 {
-    /// <summary>Shorter texts are not secrets, and would match inside ordinary words.</summary>
+    /// <summary>
+    /// The minimum length of a registered secret. Shorter texts are ignored, because they would match inside ordinary words.
+    /// </summary>
     internal const int Shortest = 8;
 
     private readonly Lock _lock = new();
@@ -44,7 +46,8 @@ public sealed partial class Redactor
     }
 
     /// <summary>
-    /// Replaces all registered secrets. Each session creates new client keys, so those of earlier sessions would accumulate.
+    /// Replaces the set of registered secrets. Each session creates new client keys, so those of earlier sessions would otherwise
+    /// accumulate.
     /// </summary>
     public void Replace(IEnumerable<Sensitive> secrets)
     {

@@ -101,7 +101,7 @@ internal sealed class RunProgress
 
         Waiting.RemoveAll(waiting => waiting.Phase == phase.Phase);
         Notices.RemoveAll(notice => notice.IsRemark && phase.Outcome != PhaseOutcome.Failed);
-        // Later phases do not update these states, so a healthy node would look stuck.
+        // Clear the node states, because later phases do not update them and a healthy node would look stuck.
         Nodes.Clear();
     }
 

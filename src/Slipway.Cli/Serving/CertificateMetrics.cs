@@ -4,8 +4,8 @@ using Slipway.Core.Observing;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Prometheus metrics for certificate expiry and renewal times. They follow cert-manager's, so that one alert works for both long and short
-/// lifetimes.
+/// Prometheus metrics for certificate expiry and renewal times. They are modeled on cert-manager's metrics, so that one alert works for
+/// both long and short lifetimes.
 /// </summary>
 internal sealed class CertificateMetrics(IMetricFactory factory)
 {

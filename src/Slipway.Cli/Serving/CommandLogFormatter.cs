@@ -5,7 +5,9 @@ using Slipway.Cli.Output;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Completes the commands in a log entry's message and fields, then passes the entry to another formatter.</summary>
+/// <summary>
+/// Adds this cluster's options to the suggested commands in a log entry's message and fields, then passes the entry to another formatter.
+/// </summary>
 internal sealed class CommandLogFormatter(ConsoleFormatter inner, CommandPrinter commands) : ConsoleFormatter(inner.Name)
 {
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
@@ -23,7 +25,7 @@ internal sealed class CommandLogFormatter(ConsoleFormatter inner, CommandPrinter
         inner.Write(entry, scopeProvider, textWriter);
     }
 
-    /// <summary>The JSON formatter reads both the fields and the text of an entry's state.</summary>
+    /// <summary>A log entry's state with its fields and its message text, because the JSON formatter reads both.</summary>
     private sealed class State(string message) : List<KeyValuePair<string, object?>>
     {
         public override string ToString() => message;

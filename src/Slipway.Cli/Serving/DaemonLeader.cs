@@ -9,8 +9,8 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Takes part in the leader election while this daemon monitors votes, or is allowed to repair and can observe its cluster. It releases the
-/// Lease on shutdown, so it must stop after repairs and failovers.
+/// Takes part in the leader election if this daemon monitors votes, or if it may repair and its checks succeed. It releases the Lease on
+/// shutdown, so it must stop after the repair and failover services.
 /// </summary>
 internal sealed partial class DaemonLeader(
     Leadership leadership,
@@ -27,7 +27,8 @@ internal sealed partial class DaemonLeader(
     private readonly Gauge _leads = CreateGauge(watcher.Metrics.Registry);
 
     /// <summary>
-    /// The leadership term in which the last check found that only this daemon's own node still needs work; otherwise null.
+    /// Set if the last check found that the remaining repairs need another daemon, because they would take down this daemon's node. Valid
+    /// only while this daemon remains the leader without interruption.
     /// </summary>
     private volatile Handover? _handover;
 
@@ -118,7 +119,8 @@ internal sealed partial class DaemonLeader(
             LogLeader(now.Leads ? $"this daemon, {now.Me}" : now.Leader);
         }
 
-        // Compare the terms, because one may have ended and another begun since the last step.
+        // Request a check after becoming the leader, or if the standby changed while a handover is due. Compare Term instead of Leads,
+        // because leadership may have been lost and regained since the last step.
         if (leadership.Term is { } next && (next != term || (_handover is not null && now.Standby != before.Standby)))
         {
             watcher.CheckSoon();

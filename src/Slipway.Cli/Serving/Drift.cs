@@ -27,7 +27,9 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
     /// <summary>When this process first saw the difference.</summary>
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>True for an unknown node that is in maintenance mode. This is logged even if the node was already unknown.</summary>
+    /// <summary>
+    /// True for an 'unknown' difference whose node is in maintenance mode. This is logged even if the node's state was already unknown.
+    /// </summary>
     public bool IsBlankNode { get; private init; }
 
     /// <summary>True when the target is a node of the spec.</summary>
@@ -35,7 +37,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
 
     private string TargetKey => IsNode ? $"node/{Target}" : Target;
 
-    /// <summary>True for an unknown part that is checked only while the Kubernetes API responds.</summary>
+    /// <summary>True for an 'unknown' difference in a component that can be checked only while the Kubernetes API responds.</summary>
     private bool NeedsKubernetes { get; init; }
 
     /// <summary>Lists all differences. The local talosconfig and kubeconfig count only when their certificates need renewal.</summary>
@@ -100,7 +102,8 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
 
     private static Drift FromUnknown(UnknownPart part, ClusterStatus seen)
     {
-        // The reason would reveal a blank machine's fingerprint, which an operator must read from its console for an approval.
+        // Replace the reason for a machine in maintenance mode, because it contains the fingerprint. For an approval, an operator must read
+        // that from the machine's console.
         var isBlank = seen.Nodes.Any(node => node.Name == part.Node && node.IsBlank);
         return new(Unknown, part.Target, isBlank ? "in maintenance mode" : part.Reason)
         {
@@ -110,7 +113,9 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
         };
     }
 
-    /// <summary>Includes the names of the first changed settings, because a log line is read without the plan.</summary>
+    /// <summary>
+    /// Describes an action with the names of its first three changed settings, because a log line is read without the plan.
+    /// </summary>
     private static string Describe(PlannedAction action)
     {
         if (action.Changes.Count == 0)

@@ -49,15 +49,15 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
     }
 
     /// <summary>
-    /// Finds the same validator in a reloaded spec. A changed vote account or Solana cluster does not match, because the loop's slot counts
-    /// would not apply to it.
+    /// Finds the same validator in a reloaded spec. A validator whose vote account or Solana cluster changed does not match, because the
+    /// slots that the loop has counted would not apply to it.
     /// </summary>
     private ValidatorSpec? FindAgain(ClusterSpec spec, ValidatorSpec first) =>
         ListWatched(spec).FirstOrDefault(now => (now.Name, now.VoteAccount, now.Cluster) == (first.Name, first.VoteAccount, first.Cluster));
 
     /// <summary>
-    /// Lists the validators to monitor. A daemon that repairs monitors all voting validators, because it also restores a missing holder
-    /// term.
+    /// Lists the voting validators to monitor for notifications or failover. A daemon that repairs monitors all of them, because it also
+    /// repairs the ConfigMap entry that determines which node may use the staked identity.
     /// </summary>
     private IEnumerable<ValidatorSpec> ListWatched(ClusterSpec spec) =>
         spec.Validators.Where(validator =>

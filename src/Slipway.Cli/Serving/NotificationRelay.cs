@@ -4,8 +4,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Ensures that only one of several daemons sends the notifications for a validator, although all observe the same events. A daemon that
-/// cannot tell whether another has sent a notification sends it too.
+/// Deduplicates a validator's notifications across daemons that observe the same events: the leader sends them, and a standby does not. A
+/// daemon that cannot read the Lease also sends them, because there may be no leader.
 /// </summary>
 /// <param name="takeover">The maximum time that a standby needs to take over from a dead leader.</param>
 internal sealed class NotificationRelay(Action<ValidatorNotification> send, TimeSpan takeover, TimeProvider time)
@@ -47,7 +47,10 @@ internal sealed class NotificationRelay(Action<ValidatorNotification> send, Time
         send(news);
     }
 
-    /// <summary>Sends the last suppressed notification if the leader that should have sent it may already have been dead.</summary>
+    /// <summary>
+    /// Sends the last notification that this daemon suppressed as a standby, if it is recent enough that the leader may have died before
+    /// sending it.
+    /// </summary>
     public void CatchUp(DaemonRole role)
     {
         if (role != DaemonRole.Standby && _held is { } held && held.Since.IsWithin(takeover))

@@ -24,7 +24,7 @@ internal sealed partial class RepairService(
 {
     private static readonly TimeSpan s_never = Timeout.InfiniteTimeSpan;
 
-    /// <summary>Timers may fire a little early.</summary>
+    /// <summary>Added to the retry delay, because timers may fire a little early.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);

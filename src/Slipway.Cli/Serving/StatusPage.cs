@@ -84,7 +84,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 """;
     }
 
-    /// <summary>A node does not count as unhealthy merely because the Kubernetes API is unreachable.</summary>
+    /// <summary>True if the node is ready in Talos and in Kubernetes. While the Kubernetes API is unreachable, only Talos counts.</summary>
     private bool IsHealthy(NodeStatus node) => node.Ready && (node.KubernetesReady == true || !status.View!.Status.ApiReady);
 
     private static string Tone(ClusterFinding finding) =>
@@ -172,7 +172,9 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         return step.Command is { } command ? html + Command($"{command}") : html;
     }
 
-    /// <summary>Omits the fingerprint that the daemon saw, because an operator must read it from the machine's console.</summary>
+    /// <summary>
+    /// Renders a reinstall request. Omits the fingerprint that the daemon saw, because an operator must read it from the machine's console.
+    /// </summary>
     private string Card(ReinstallRequest request) =>
         Card(
             "bad",
@@ -242,7 +244,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     {
         var state = ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : "");
 
-        // The nodes of a pair are queried at different times, so two slots side by side would suggest a lag that does not exist.
+        // Hide the spare's slot if its lag is known. A validator's two nodes are queried at different times, so their slots side by side
+        // would suggest a lag that does not exist.
         var slot = report is { Role: ValidatorRoles.Spare, SlotsBehind: not null } ? null : report.Slot;
         var nextLeaderSlot = report.SecondsToLeaderSlot is { } seconds
             ? Time(status.View!.ValidatorsTime.AddSeconds(seconds))

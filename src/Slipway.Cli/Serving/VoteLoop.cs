@@ -12,7 +12,7 @@ using Slipway.Core.Validators;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Runs the steps of one <see cref="VoteWatch"/>, allows it to act only during the leader's term, and retries after errors.
+/// Runs the steps of one <see cref="VoteWatch"/>, allows it to act only while this daemon is the leader, and retries after errors.
 /// </summary>
 internal sealed class VoteLoop(
     CommandContext context,
@@ -28,8 +28,8 @@ internal sealed class VoteLoop(
     private const int LastingErrors = 5;
 
     /// <summary>
-    /// The maximum takeover time, in election intervals: six for the Lease to expire, up to two for the standby to notice, and the rest for
-    /// slow responses.
+    /// The maximum time that a standby needs to replace a dead leader, in election intervals: six for the Lease to expire, up to two for
+    /// the standby to notice, and the rest for slow responses.
     /// </summary>
     private const int PausesToTakeOver = 10;
 
@@ -50,7 +50,9 @@ internal sealed class VoteLoop(
     private ClientHealth? _lastHealth;
     private volatile bool _isActing;
 
-    /// <summary>The token of the leadership term in which the current step began. It is null on a standby.</summary>
+    /// <summary>
+    /// The token that is cancelled when this daemon loses the leadership that it had at the start of the current step. Null on a standby.
+    /// </summary>
     private CancellationToken? _leaderToken;
 
     public bool IsActing => _isActing;
@@ -104,8 +106,8 @@ internal sealed class VoteLoop(
     void ILeader.ThrowIfOwnNodeGoesDown(PlannedAction action) { }
 
     /// <summary>
-    /// Verifies that this daemon is still the leader. Reading the term checks the clocks, whereas the token is cancelled late in a process
-    /// that was frozen.
+    /// Verifies that this daemon is still the leader. It reads leadership.Term, which checks the clock, because the token's timer fires
+    /// late in a process that was frozen.
     /// </summary>
     Task ILeader.BeforeEffectAsync(string runFolder)
     {

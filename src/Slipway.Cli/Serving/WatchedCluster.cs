@@ -33,9 +33,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     /// <summary>The parallelism of a check. It is lower than in a run, because concurrent calls determine a check's peak memory.</summary>
     private const int NodesAtOnce = 12;
 
-    /// <summary>
-    /// The age at which a session is replaced. Its certificate is valid for a day, so a borrower always has nearly all of that left.
-    /// </summary>
+    /// <summary>The age after which the next check replaces the session, long before its one-day client certificate expires.</summary>
     private static readonly TimeSpan s_sessionLifetime = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan s_fileInterval = TimeSpan.FromSeconds(1);
@@ -213,7 +211,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
             _folder = lease.Session.Folder;
 
-            // The list holds no reference count. A disposed lease can still report whether its session is open.
+            // The list does not keep sessions open. A disposed lease can still report whether its session is open.
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));

@@ -9,8 +9,8 @@ namespace Slipway.Cli.Serving;
 internal static class WebhookBody
 {
     /// <summary>
-    /// Discord rejects more than 2,000 characters. This limit leaves room for a command, even if each character takes two UTF-16 code
-    /// units.
+    /// The maximum text length. Discord rejects more than 2,000 characters; 800 leaves room for a command, even if each character takes two
+    /// UTF-16 code units.
     /// </summary>
     private const int LongestText = 800;
 
@@ -42,7 +42,9 @@ internal static class WebhookBody
             : $"{string.Concat(letters.Take(Half))} … {string.Concat(letters.TakeLast(Half))}";
     }
 
-    /// <summary>Slack makes mentions and links from angle brackets, and decodes only these three entities.</summary>
+    /// <summary>
+    /// Escapes text for Slack, which turns angle brackets into mentions and links, and decodes only these three HTML entities.
+    /// </summary>
     private static string EscapeForSlack(string text) =>
         new StringBuilder(text).Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").ToString();
 }

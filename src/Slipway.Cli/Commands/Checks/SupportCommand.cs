@@ -89,14 +89,16 @@ internal sealed class SupportCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Replaces the items in place, so that the large texts are not held in memory twice.</summary>
+    /// <summary>
+    /// Masks the secrets in all items. Replaces the items in place, so that the large texts are not held in memory twice.
+    /// </summary>
     private static void Redact(List<SupportItem> items, Redactor redactor, IEnumerable<Sensitive> secrets)
     {
-        // The namespace is not a secret, although it appears in a config field that is masked.
+        // Cilium's namespace is not a secret, although it appears in a config field that is masked.
         redactor.Register(secrets.Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
         for (var i = 0; i < items.Count; i++)
         {
-            // SupportText.Prepare has already applied the patterns to the text, but not to the problem.
+            // SupportText.Prepare has already masked the secret patterns in the item's text, but not in its error message.
             var (path, text, problem) = items[i];
             var maskedText = text is null ? null : redactor.Redact(text);
             var maskedProblem = problem is null ? null : redactor.Redact(SecretPatterns.Mask(problem));

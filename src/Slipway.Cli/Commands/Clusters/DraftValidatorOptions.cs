@@ -75,7 +75,9 @@ internal sealed class DraftValidatorOptions
         return new(image, cluster, context.Get(_voteAccount)!, arguments);
     }
 
-    /// <summary>Parses a draft spec and checks its validator. The draft's installer does not have to exist yet.</summary>
+    /// <summary>
+    /// Parses a draft spec and checks its Solana validator settings. The installer image that the draft names does not have to exist yet.
+    /// </summary>
     public static SpecResult ReadDraft(string command, string text)
     {
         var (spec, findings) = SpecReader.ReadForInstallers(command, text);

@@ -41,7 +41,7 @@ internal sealed class FailoverOptions
         {
             null => context.Environment.Variable(Webhook.Variable) is { Length: > 0 } text ? ParseUrl(Webhook.Variable, text) : null,
 
-            // Reject a URL here, because the "file not found" error would print it.
+            // Reject a URL here, because the "file not found" error would print it, and a webhook URL is a secret.
             var file when file.Length == 0 || file.Contains("://", StringComparison.Ordinal) => throw TextFiles.Bad(
                 WebhookFile.Name,
                 "is not a file name",

@@ -6,7 +6,9 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>Stops 'init' from writing versions that cannot work, and reports what is unknown about the versions that it writes.</summary>
+/// <summary>
+/// Stops 'init' from writing versions that cannot work, and warns about versions that are newer than Slipway knows or may be incompatible.
+/// </summary>
 internal static class InitVersionChecks
 {
     private static VersionTable Table => VersionTable.Known;

@@ -17,7 +17,8 @@ internal sealed class InitVersions
 {
     private static readonly TimeSpan s_registryTimeout = TimeSpan.FromSeconds(8);
 
-    // These artifacts are published last: Sidero Labs builds the kubelet after a Kubernetes release, and Cilium's chart follows its images.
+    // Each repository holds the artifact that is published last for a release: Sidero Labs builds the kubelet after a Kubernetes release,
+    // and Cilium's chart follows its images.
     private static readonly PatchSearch s_talos = new("ghcr.io", "siderolabs/imager", "v");
     private static readonly PatchSearch s_kubernetes = new("ghcr.io", "siderolabs/kubelet", "v");
     private static readonly PatchSearch s_cilium = new("quay.io", "cilium/charts/cilium", "");
@@ -133,8 +134,8 @@ internal sealed class InitVersions
     }
 
     /// <summary>
-    /// Finds the newest patch release. If the query fails, falls back to the known release, unless the registry has already reported it
-    /// missing.
+    /// Finds the newest patch release. If the query fails, falls back to the release in the built-in table, unless the registry has already
+    /// reported that release missing.
     /// </summary>
     private static async Task<Choice> AskRegistryAsync(
         HttpClient http,

@@ -68,8 +68,8 @@ internal sealed class PlanCommand()
                 : null;
         var verdict = seen.Judge();
 
-        // A problem that a warning already reports is not printed again, but stays in the plan so that the summary does not call the
-        // cluster healthy.
+        // Hide the problems of nodes that the health verdict already explains. Keep those that a warning reports: the view does not print
+        // them again, but needs them so that its summary does not call the cluster healthy.
         var problems = seen.Pending.Problems.Where(problem =>
             FindingsView.IsInWarning(seen.Pending, problem) || !verdict.ExplainsNode(problem.Node)
         );

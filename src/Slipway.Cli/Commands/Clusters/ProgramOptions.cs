@@ -57,7 +57,7 @@ internal sealed class ProgramOptions(Option<string?> program, Option<TimeSpan?> 
     }
 }
 
-/// <summary>Options for the operator's own check between the nodes of a rollout.</summary>
+/// <summary>Options for the operator's check program, which must succeed before each node of a rollout goes down.</summary>
 internal sealed class CheckOptions
 {
     public ProgramOptions Program { get; } =
@@ -89,7 +89,7 @@ internal sealed class CheckOptions
 
     private sealed class CheckCommand(string path, TimeSpan timeout) : IRolloutCheck
     {
-        // The program runs in real time, also in a rehearsal.
+        // The program's timeout uses the real clock, even when the cluster is simulated.
         private readonly NodeProgram _program = new(path, "the check command", timeout, TimeProvider.System);
 
         public TimeSpan Timeout => timeout;

@@ -19,8 +19,8 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
     {
         var asks = !proposal.Plan.IsEmpty && !context.Settings.Yes;
 
-        // When asking, show that the run will skip a node even though its final error also says so: the operator must know before
-        // answering.
+        // WriteBeforeRun hides warnings that the expected error repeats. When asking, do not pass the run's final error, because the
+        // operator must see which nodes will be skipped before answering.
         var expectedError = asks ? proposal.Refusal : proposal.Refusal ?? proposal.Ending;
 
         // Print the plan even with --yes, so that it appears in a pipeline's log.

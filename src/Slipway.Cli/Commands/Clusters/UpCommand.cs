@@ -140,7 +140,7 @@ public sealed class UpCommand : SlipwayCommand
         }
         finally
         {
-            // Print this even if the run fails, because later runs find the file and stay quiet.
+            // Print the backup reminder even if the run fails, because later runs find the file and do not print it.
             if (!hadSecrets && File.Exists(secrets))
             {
                 context.Output.Message("note: ", "yellow", $"back up {secrets} now: it is new, and holds all keys of the cluster");

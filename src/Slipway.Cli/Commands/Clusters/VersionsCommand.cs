@@ -62,8 +62,8 @@ internal sealed class VersionsCommand : SlipwayCommand
     }
 
     /// <summary>
-    /// Prints the known releases, with the running versions if available. Scripts that name no cluster expect this document and exit code
-    /// 0, even if a talosconfig exists.
+    /// Prints the known releases, with the running versions if available. Without a spec or a cluster option, scripts expect the
+    /// KnownVersions document and exit code 0, even if a default talosconfig exists.
     /// </summary>
     private static void PrintKnown(CommandContext context, VersionReport? running, DateTimeOffset now)
     {

@@ -15,7 +15,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Exporting;
 
-/// <summary>An installer that the commands of an export build.</summary>
+/// <summary>A Talos installer image that the exported script builds.</summary>
 /// <param name="Profile">The path of the imager's profile in the export.</param>
 internal sealed record ExportedInstaller(InstallerRequest Request, ImagerRun Run, string Profile);
 
@@ -61,7 +61,7 @@ internal sealed class ExportFiles
     /// <summary>The schematics to register with the image factory, keyed by their paths in the export.</summary>
     public Dictionary<string, Schematic> Schematics { get; } = [];
 
-    /// <summary>The folder for a copy of the rehearsal's chart.</summary>
+    /// <summary>The folder that receives a copy of the fake Cilium chart that simulated clusters use.</summary>
     public string ChartFolder => Path.Combine(Folder, Generated);
 
     public static async Task<ExportFiles> CreateAsync(

@@ -39,7 +39,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
 
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
-    /// <summary>The full paths of the spec's own base configs, by role.</summary>
+    /// <summary>The full paths of the base configs that the spec references, by role.</summary>
     public IReadOnlyDictionary<NodeRole, string> BaseConfigs { get; private init; } = new Dictionary<NodeRole, string>();
 
     public ClusterSpec Spec => Desired.Spec;

@@ -78,7 +78,7 @@ internal sealed class XdpExplainCommand : XdpCommand
             { Guard.Armed: true, Floods.Count: > 0 } => PoolId.All.Except(
                 status.Floods.Select(flood => new PoolId(flood.Role, flood.Group))
             ),
-            // Agents before 0.6.0 do not report individual floods, and arm the guard for all ports at once.
+            // Agents before 0.6.0 do not report individual floods, and enforce the rate limits on all ports at once during a flood.
             { Guard.SparesPeers: true } => PoolId.All.Where(pool => pool.IsOfPeers),
             _ => [],
         };

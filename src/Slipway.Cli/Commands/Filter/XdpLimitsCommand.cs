@@ -133,7 +133,9 @@ internal sealed class XdpLimitsCommand()
         IReadOnlyList<string> Known
     )
     {
-        /// <summary>The reserves that supplement the pools in <see cref="Limits"/>.</summary>
+        /// <summary>
+        /// The reserved rates that staked and known senders can still use when their shared limit in <see cref="Limits"/> is exhausted.
+        /// </summary>
         public IReadOnlyList<PeerReserves> Reserves => [.. Limits.Select(PeerReserves.Beside).OfType<PeerReserves>()];
     }
 }

@@ -6,7 +6,7 @@ namespace Slipway.Cli.Commands.Filter;
 
 internal sealed class XdpReportCommand : XdpCommand
 {
-    /// <summary>Long enough to cover a small validator's leader slots and the daily traffic cycle.</summary>
+    /// <summary>The default of --min-observed. One day covers a small validator's leader slots and the daily traffic cycle.</summary>
     private static readonly TimeSpan s_minObserved = TimeSpan.FromDays(1);
 
     private readonly Option<TimeSpan?> _minObserved = DurationOption.Named(

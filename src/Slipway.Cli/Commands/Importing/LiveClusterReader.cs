@@ -59,7 +59,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             first = [.. first.Where(node => !HasBorrowedAddress(node))];
         }
 
-        // The talosconfig often names only a few control planes.
+        // Discover the remaining nodes through Kubernetes or etcd, because the talosconfig often names only a few control planes.
         var members = cluster.Nodes is null ? await ListMembersAsync(lead.Seen, cancellationToken) : ListRegistered(cluster.Nodes);
         var others = members
             .Select(member => member.Address)

@@ -137,8 +137,8 @@ internal sealed class BootScriptCommand : SlipwayCommand
             throw TextFiles.Bad(_talos.Name, $"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
         }
 
-        // Keep only the arguments that determine link names and the console that shows the fingerprint. The others only tune the installed
-        // system.
+        // Keep only the kernel arguments that affect interface names or the console, which shows the certificate fingerprint. The others
+        // only tune the installed system.
         var arguments = (image?.KernelArguments ?? []).Where(argument => argument.Split('=')[0] is "net.ifnames" or "console").ToList();
         if (node is not null)
         {

@@ -49,7 +49,8 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         CompletionSources = { FileCompletions.Source(".tar") },
     };
 
-    // The version is a constant, because reading it from the manifest would load a YAML parser at the start of every command.
+    // The description uses a version constant, because reading the version from the extension's manifest would load a YAML parser at the
+    // start of every command.
     private readonly Option<ImageReference?> _tag = ValueOption.Parsed(
         "--tag",
         Shape,
@@ -86,7 +87,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         var image = ExtensionBuilder.Build(content, context.Get(_tag) ?? ExtensionBuilder.DefaultReference);
         var path = context.FullPath(target);
         await LayoutWriter.WriteAsync(image, path, cancellationToken);
-        // Check the written image like any other.
+        // Validate the written image with the same checks as 'slipway extension check'.
         var report = ExtensionChecker.Check(target, path, null, CheckLimits.Default);
         DiagnosticsView.Write(context.Output, [.. report.Findings.Where(finding => finding.Severity == Severity.Warning)]);
         SpecFolder.ThrowIfErrors(report.Findings);

@@ -200,8 +200,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     }
 
     /// <summary>
-    /// Checks whether the new installer would lose anything from the current one, since it contains only what the spec lists. 'up' checks
-    /// this too, but only after the build.
+    /// Throws if the new installer would lose Secure Boot, and warns if it would lose the current installer's platform or contents. The new
+    /// installer contains only what the spec lists. 'up' checks this too, but only after the build.
     /// </summary>
     private static void CheckFormerInstallers(CommandContext context, string file, ClusterSpec spec, IEnumerable<NodeSpec> nodes)
     {

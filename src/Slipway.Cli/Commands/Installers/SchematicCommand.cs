@@ -38,7 +38,7 @@ internal sealed class SchematicCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Applies the same rule as a run: an installer named in the user's base configs is kept.</summary>
+    /// <summary>Returns the spec with the installers that the user's base configs name, which 'slipway up' also keeps.</summary>
     private static ClusterSpec WithBaseInstallers(CommandContext context, LoadedSpec loaded)
     {
         var folder = loaded.Files;

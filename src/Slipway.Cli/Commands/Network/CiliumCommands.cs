@@ -184,12 +184,14 @@ internal sealed class CiliumDiffCommand()
     );
 }
 
-/// <summary>The --show-secrets option. Without it, values from the spec are masked, because they may contain passwords and keys.</summary>
+/// <summary>
+/// The --show-secrets option. Without it, the user's Helm values from the spec are masked, because they may contain passwords and keys.
+/// </summary>
 internal static class RevealOption
 {
     public static Option<bool> Create() => new("--show-secrets") { Description = "show your own Helm values instead of masking them" };
 
-    /// <summary>Prints the YAML text in table format, or the payload as a structured document in other formats.</summary>
+    /// <summary>Prints the YAML text if the output format is 'table', and otherwise the payload as a structured document.</summary>
     public static void Print<T>(CommandContext context, bool reveal, string kind, T payload, Func<string> yaml)
     {
         var text = context.Settings.Format == OutputFormat.Table ? yaml() : context.Output.Render(Json.Document(kind, payload));

@@ -5,7 +5,7 @@ namespace Slipway.Cli.Commands.Network;
 /// <summary>Decides when repeated exits of 'kubectl port-forward' need a warning.</summary>
 internal sealed class ForwardingOutage(TimeProvider time)
 {
-    /// <summary>A shorter outage is normal while a pod is replaced.</summary>
+    /// <summary>The outage duration that triggers a warning. A shorter outage is normal while a pod is replaced.</summary>
     private static readonly TimeSpan s_warnAfter = TimeSpan.FromMinutes(1);
 
     /// <summary>

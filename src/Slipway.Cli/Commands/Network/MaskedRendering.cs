@@ -166,7 +166,8 @@ internal sealed class MaskedRendering
             return false;
         }
 
-        // The reference cannot vouch for a field that it lacks, so apply the general masking rules for output.
+        // The scalar differs from the reference rendering. Show a value only if its field is missing from the reference and the general
+        // redaction rules would not mask it. For a key, only those rules apply.
         return field is { } value
             ? !_places.Contains(place) && value.Text(new YamlScalarNode(text) { Style = scalar.Style }) == text
             : SecretText.Mask(text) == text;

@@ -35,8 +35,8 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.OpenInEmergency(context, input, [], out var isWhole);
-        // Evaluate the firewall as if policies were enforced, because the spec may already say audit. A spec with errors cannot show which
-        // nodes have the firewall, and must not block this command.
+        // Find the nodes without a Talos firewall as if policies were enforced, because the spec may already say audit. If the spec has
+        // errors, this list is unreliable, so it must not block the switch.
         var enforced = session.Spec with { Policies = session.Spec.Policies with { Enabled = true, Audit = false } };
         var unguarded = enforced.Nodes.Where(node => !TalosFirewall.IsOn(enforced, node)).ToList();
         var stopped = await AuditSwitch.RunAsync(

@@ -112,7 +112,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         );
         if (cut.Length == 0 && networkPolicies.Count > 0)
         {
-            // Exit code 7 is for the policies that 'up' refuses, and 'up' does not read NetworkPolicies.
+            // Only warn: exit code 7 is for the policies that 'up' refuses, and 'up' does not read NetworkPolicies.
             foreach (var traffic in ControlTraffic.FindCut(nodes, new PolicySimulation([.. policies, .. networkPolicies], mode: mode)))
             {
                 context.Output.Warn($"Kubernetes NetworkPolicies would cut off {traffic}");
@@ -278,7 +278,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         return new TrafficPort("", new PortRange(port, port), transport);
     }
 
-    /// <param name="Spec">The source of Slipway's own policies.</param>
+    /// <param name="Spec">The spec from which Slipway generates its network policies.</param>
     /// <param name="Nodes">The spec with all known node labels added, because policies select nodes by label.</param>
     private sealed record Inputs(ClusterSpec Spec, ClusterSpec Nodes, SpecFolder Files, ForwardedPorts Forwarded)
     {
@@ -289,7 +289,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     }
 
     /// <param name="Audit">True if the spec enables audit mode, where Cilium only reports what it would drop.</param>
-    /// <param name="Cut">Control connections that the policies would drop.</param>
+    /// <param name="Cut">The connections needed to run or administer the cluster that the policies would drop.</param>
     internal sealed record Simulation(bool Audit, IReadOnlyList<string> Cut, IReadOnlyList<TrafficRow> Connections);
 }
 

@@ -13,7 +13,7 @@ internal abstract class NodeRemovalCommandBase : OperationCommand
 
     private readonly WindowFlag _windows = new();
 
-    /// <summary>Added only by the commands that can remove a dead machine.</summary>
+    /// <summary>The --switched-off option. Only the commands that can remove a dead machine add it.</summary>
     protected Option<bool> SwitchedOff { get; } =
         new("--switched-off") { Description = "confirm that a validator's failed machine is powered off; --yes does not confirm this" };
 

@@ -136,7 +136,9 @@ internal sealed class EventsCommand()
         "events"
     )
 {
-    /// <summary>A pause this long ends the past events. A node sends them in one burst, without an end marker.</summary>
+    /// <summary>
+    /// The pause after which the list of past events counts as complete. A node sends them in one burst, without an end marker.
+    /// </summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(1);
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -80,7 +80,8 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
 
     /// <summary>Streams lines until Ctrl-C. Reconnects to a node that becomes unreachable.</summary>
     /// <param name="read">
-    /// Reads a node's lines. Its flag requests past lines, and stays true until a line is printed, so that a failed connection loses none.
+    /// Reads a node's lines. The bool argument requests past lines; it stays true until a line is printed, so that a failed connection
+    /// loses none.
     /// </param>
     public async Task FollowAsync(
         IReadOnlyList<NodeSpec> nodes,

@@ -99,7 +99,8 @@ internal sealed class RollbackCommand : OperationCommand
     }
 
     /// <summary>
-    /// Fetches the daemon's runs regardless of the repair policy, because the operator may have disabled repairs after a bad run.
+    /// Copies the daemon's stored runs to the state directory. Does so regardless of the repair policy, because the operator may have
+    /// disabled repairs after a bad run.
     /// </summary>
     private static async Task FetchDaemonRunsAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken)
     {

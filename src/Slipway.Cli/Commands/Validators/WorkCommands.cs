@@ -23,7 +23,7 @@ internal abstract class ValidatorMaintenanceCommand(string name, string descript
         return ExitCodes.Ok;
     }
 
-    /// <summary>Puts the flags into the session's options, and returns the operation.</summary>
+    /// <summary>Applies the command-line flags to the session's options, and returns the operation to run.</summary>
     protected abstract Operation Prepare(CommandContext context, ClusterSession session);
 }
 

@@ -8,7 +8,9 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints the result of 'doctor': one line per check, with the reason and fix below each problem.</summary>
 internal static class DoctorView
 {
-    /// <summary>The maximum number of node names printed for a group with identical results. The rest are counted.</summary>
+    /// <summary>
+    /// The maximum number of node names printed for a group with identical results. Further nodes appear only as a count.
+    /// </summary>
     private const int NamedNodes = 5;
 
     /// <summary>The column at which a check's text starts, after its outcome.</summary>
@@ -107,7 +109,7 @@ internal static class DoctorView
             console.WriteLine();
         }
 
-        // The explanation is printed only for checks with a problem, so clear it to group lines that differ only there.
+        // CheckLine.Why is printed only for checks with a problem. Clear it on the others, so that lines that print the same are grouped.
         CheckLine Printed(CheckLine line) =>
             line.Outcome switch
             {

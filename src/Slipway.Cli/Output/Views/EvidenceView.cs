@@ -195,7 +195,7 @@ internal static class EvidenceView
         };
         console.MarkupInterpolated($"  [{color}]{word}[/] ");
         console.EndLine(Column, line.Asked);
-        // Results from healthy nodes do not explain a failure.
+        // Show only the evidence that determined the outcome, because results from healthy nodes do not explain a failure.
         foreach (var proof in line.Proofs.Where(proof => proof.Outcome == line.Outcome))
         {
             var nodes = proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: " : "";

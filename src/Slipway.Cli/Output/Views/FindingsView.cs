@@ -6,7 +6,9 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints the findings of a plan that are not changes: warnings, unknown state, leftovers, edits and problems.</summary>
+/// <summary>
+/// Prints the findings of a plan that are not changes: warnings, unknown state, objects no longer in the spec, manual edits and problems.
+/// </summary>
 internal static class FindingsView
 {
     public static void Write(IAnsiConsole console, Plan plan)

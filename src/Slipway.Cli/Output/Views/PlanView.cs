@@ -106,7 +106,7 @@ internal static class PlanView
             Disks = action.Disks?.Where(IsNotNamedElsewhere).ToList(),
         };
 
-        // The losses name every disk that loses data, and the consequences name the install disk.
+        // A disk that loses data is already listed under the data losses, and the install disk under the consequences.
         static bool IsNotNamedElsewhere(PlannedDisk disk) => disk.Lost is null && (!disk.GetsTalos || disk.Volume is not null);
     }
 
@@ -241,7 +241,7 @@ internal static class PlanView
                 action
                     .Changes.Select(change => $"{change.Kind} {change.Document} {change.Path} {change.IsMoved} {change.Note}")
                     .Concat(action.Consequences)
-                    // Each disk is shown under its own node.
+                    // Include the disks, so that nodes with different disks are not grouped.
                     .Concat((action.Disks ?? []).Select(disk => $"{disk} {disk.Wwid}"))
                     .Prepend($"{action.Kind} {action.Cost} {action.Summary}")
             )
@@ -254,8 +254,8 @@ internal static class PlanView
     private static string Values(ConfigChange change) => change.IsMoved ? "" : $"{change.Before} -> {change.After}";
 
     /// <summary>
-    /// Splits each change into the settings that really change and those that only move to another document. Network changes stay whole,
-    /// because a mistake there makes the node unreachable; so do changes with a note.
+    /// Splits each change into the settings whose values change and those that only move to another document of the machine config. Two
+    /// kinds are not split: network changes, because a mistake there makes the node unreachable, and changes with a note.
     /// </summary>
     private static PlannedAction WithoutMoves(PlannedAction action) =>
         action with

@@ -26,7 +26,7 @@ internal static class ProposalView
         output.Write("Plan", proposal.Plan, console => WritePlan(output, console, proposal, error));
         if (output.Settings.Format != OutputFormat.Table)
         {
-            // The document has only the plan's own warnings.
+            // The JSON or YAML document has only the plan's own warnings, so print the others on standard error.
             WriteWarnings(output, proposal, error);
         }
     }

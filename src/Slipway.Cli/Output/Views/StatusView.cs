@@ -22,7 +22,8 @@ internal static class StatusView
 
         if (status.Bootstrapped)
         {
-            // Only the spec says which nodes have a host policy. If the cluster's policies are unknown, the row above already says so.
+            // Show the per-node policy modes if the cluster's policies were read or the spec gives a node a host policy. Otherwise the row
+            // above already reports them as unknown.
             if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
             {
                 WritePolicyModes();
@@ -99,8 +100,8 @@ internal static class StatusView
                 var off = groups.Count == 1 ? "off" : $"off on {names}";
                 var unwanted = isActive ? $"off in the spec, but active on {names}" : off;
                 Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
-                // Skip an enabled filter that is missing or unknown. The verdict explains it, with a fix that considers the rest of the
-                // cluster.
+                // Print no details for a filter whose state is unknown, or that is enabled but missing. The findings at the end explain it,
+                // with a fix that considers the rest of the cluster.
                 if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))
                 {
                     // Suggest the filter's fix only if the cluster matches the spec. Otherwise it may fail, for example while a node is

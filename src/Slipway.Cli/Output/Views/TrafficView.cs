@@ -11,7 +11,7 @@ internal static class TrafficView
     /// <summary>The maximum number of connections printed with reasons. With more, the reasons would obscure the result.</summary>
     private const int Explained = 12;
 
-    /// <summary>On a terminal, a longer name is printed on its own line.</summary>
+    /// <summary>The maximum width of the name column on a terminal. A longer name is printed on its own line.</summary>
     private const int LongestName = 34;
 
     public static void Write(IAnsiConsole console, IReadOnlyList<TrafficRow> rows, IReadOnlyList<string> cut, bool audit)

@@ -8,7 +8,7 @@ namespace Slipway.Cli.Output.Views;
 internal static class ValidatorsView
 {
     /// <param name="isExplained">
-    /// Returns whether the caller's verdict already explains a validator's fault. If null, each pair's fault is printed here.
+    /// Returns whether the caller already prints an explanation of a validator's fault. If null, this method prints the faults.
     /// </param>
     public static void Write(
         IAnsiConsole console,
@@ -72,7 +72,7 @@ internal static class ValidatorsView
             }
         }
 
-        // A caller that has a verdict prints the faults as part of it.
+        // A caller that passes this function prints the faults itself.
         if (verdictExplains is not null)
         {
             return;
@@ -154,7 +154,7 @@ internal static class ValidatorsView
     /// <summary>Lists maintenance notes, which are independent of whether the validator currently works.</summary>
     public static IEnumerable<string> ListUpkeep(ValidatorReport report)
     {
-        // BAM admits only identities with leader slots.
+        // Jito's Block Assembly Marketplace (BAM) admits only identities with leader slots.
         if (report is { BamConnected: false, HasLeaderSlots: true, State: ValidatorState.CaughtUp })
         {
             yield return $"it has leader slots, and BAM is not connected; check --bam-url, and run: slipway validator logs {report.Node}";

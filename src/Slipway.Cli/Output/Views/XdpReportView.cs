@@ -78,7 +78,8 @@ internal static class XdpReportView
         var groups = drops
             .GroupBy(drop => drop.Group)
             .Select(group => $"{group.Sum(drop => (double)drop.Packets):N0} packets from {FormatGroup(group.Key)} senders");
-        // Observe mode does not stop the packet loss, so its pools shrink further than in guard mode, and its counts are upper bounds.
+        // Observe mode does not stop the packet loss, so its adaptive rate limits shrink further than in guard mode. Its counts are
+        // therefore upper bounds.
         var bound = mode == FilterMode.Observe ? "up to " : "";
         return $"{subject} {bound}{string.Join(", ", groups)}";
     }
