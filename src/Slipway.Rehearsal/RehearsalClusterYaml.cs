@@ -58,7 +58,7 @@ internal static class RehearsalClusterYaml
 
     private static void AppendFilter(StringBuilder text, RehearsalOptions options)
     {
-        // The layout is for 64 CPUs.
+        // CpuLayout assumes 64 CPUs, and these two machine kinds have a different number.
         var layoutFits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
         var cpus = options.HasCpuLayout && layoutFits ? $", cpus: {CpuLayout}" : "";
         // No validator runs here to report stakes, and a real agent must not contact any other host.

@@ -20,7 +20,7 @@ namespace Slipway.Rehearsal;
 /// </summary>
 public sealed class RehearsalHost : IAsyncDisposable
 {
-    /// <summary>Loopback address blocks and a single Kestrel server are impractical for more nodes.</summary>
+    /// <summary>The node limit. More nodes are impractical with loopback address blocks and a single Kestrel server.</summary>
     private const int MaxNodes = 2000;
 
     private readonly RehearsalOptions _options;
@@ -76,7 +76,8 @@ public sealed class RehearsalHost : IAsyncDisposable
     public IReadOnlyList<RehearsedMachine> Nodes => [.. _nodes.Select((pair, index) => Describe(pair.Node, pair.Certificates, index))];
 
     /// <summary>
-    /// The URL of the Kubernetes API, provided that the control planes are configured with its address as their virtual IP.
+    /// The URL of the Kubernetes API. It responds only if a load balancer serves it or the control planes use its address as their virtual
+    /// IP.
     /// </summary>
     public Uri Endpoint { get; }
 

@@ -31,9 +31,7 @@ public sealed record RehearsalOptions
     /// <summary>The network that the hosting provider gives each unconfigured machine, by machine index.</summary>
     internal Func<int, IReadOnlyList<HostedLink>>? Hosted { get; init; }
 
-    /// <summary>
-    /// Names of the machines that move from their DHCP address to a second loopback address when they get a static address.
-    /// </summary>
+    /// <summary>Names of the machines whose loopback address changes when their config replaces DHCP with a static address.</summary>
     internal string[] Leased { get; init; } = [];
 
     /// <summary>Changes the hardware of the machine with this name, after <see cref="Kinds"/>.</summary>
@@ -42,7 +40,7 @@ public sealed record RehearsalOptions
     /// <summary>The hardware variants that make machines differ from the default machine.</summary>
     internal IReadOnlyList<MachineKind> Kinds { get; init; } = [];
 
-    /// <summary>Cores of each machine's one socket, with two threads each.</summary>
+    /// <summary>The number of CPU cores of each machine. A machine has one socket and two threads per core.</summary>
     internal int Cores { get; init; } = 32;
 
     /// <summary>
@@ -108,7 +106,7 @@ public sealed record RehearsalOptions
 
     public required ReleaseVersion Kubernetes { get; init; }
 
-    /// <summary>Not disposed by the rehearsal.</summary>
+    /// <summary>The virtual clock of the machines. The rehearsal does not dispose it.</summary>
     public required VirtualClock Time { get; init; }
 
     public IReadOnlyList<Fault> Faults { get; init; } = [];
@@ -122,6 +120,9 @@ public sealed record RehearsalOptions
     /// <summary>The name that <see cref="RehearsalHost.ClusterYaml"/> gives the cluster.</summary>
     public string ClusterName { get; init; } = "rehearsal";
 
-    /// <summary>Null for loopback addresses and the simulated Kubernetes API. Not disposed by the rehearsal.</summary>
+    /// <summary>
+    /// An external environment that supplies the addresses and the Kubernetes API; null for loopback addresses and the simulated API. The
+    /// rehearsal does not dispose it.
+    /// </summary>
     internal IRehearsalSite? Site { get; init; }
 }

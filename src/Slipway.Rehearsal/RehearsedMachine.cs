@@ -4,7 +4,9 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>One machine of a rehearsal, as its label and its console show it.</summary>
+/// <summary>
+/// The identity, address and hardware of one rehearsal machine, as an operator would read them from its asset label and console.
+/// </summary>
 public sealed record RehearsedMachine
 {
     public required string Name { get; init; }

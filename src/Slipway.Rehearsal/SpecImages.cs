@@ -25,7 +25,7 @@ public static class SpecInstallers
     internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) =>
         image => Find(path, image) is { } known ? ListArguments(known) : null;
 
-    /// <summary>The version of the filter in the installer's name, or else the one that the spec asks for.</summary>
+    /// <summary>Returns the packet filter's version from the installer's tag, or else the version that the spec requests.</summary>
     internal static ReleaseVersion? FindFilter(string path, string image) =>
         Find(path, image) is { } known ? InstallerTag.Find(known.Name)?.Filter ?? known.FilterVersion : null;
 

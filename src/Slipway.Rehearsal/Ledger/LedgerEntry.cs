@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>Kinds of counted events on a rehearsed node.</summary>
+/// <summary>The kinds of event that a rehearsal records in its event ledger.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<LedgerKind>))]
 public enum LedgerKind
 {
@@ -39,7 +39,7 @@ public enum LedgerKind
 
     EtcdJoined,
 
-    /// <summary>A member was taken out of etcd; the detail names it.</summary>
+    /// <summary>A member was removed from etcd; the detail is its hostname.</summary>
     EtcdLeft,
 
     /// <summary>MachineStatus.ready turned true.</summary>
@@ -63,7 +63,7 @@ public enum LedgerKind
 
     Rollback,
 
-    /// <summary>Boot took longer than 70 minutes.</summary>
+    /// <summary>The node did not become ready within Talos' 70-minute boot timeout.</summary>
     BootLimit,
 
     /// <summary>An injected fault was triggered.</summary>

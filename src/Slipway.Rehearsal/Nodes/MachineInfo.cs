@@ -16,7 +16,7 @@ internal sealed record MachineInfo(string Name, int Index, NodeRole Role, IPAddr
     public IPAddress Lease { get; } = Address;
 
     /// <summary>
-    /// The loopback address that represents the machine's static address on a real network, or null if <see cref="Lease"/> represents it.
+    /// The loopback address that simulates the machine's static address, or null if the machine stays at <see cref="Lease"/>.
     /// </summary>
     public IPAddress? Static { get; init; }
 }

@@ -24,8 +24,8 @@ internal static class NodeFiles
     }
 
     /// <summary>
-    /// Builds the kernel command line from Talos' default arguments, the boot entry's and finally the firmware's. Merging the first two
-    /// groups arguments of the same name (siderolabs/go-procfs).
+    /// Builds the kernel command line from Talos' default arguments, then the boot entry's, then the firmware's. Default and boot entry
+    /// arguments with the same name are placed next to each other (siderolabs/go-procfs).
     /// </summary>
     public static string Cmdline(RehearsedNode node)
     {

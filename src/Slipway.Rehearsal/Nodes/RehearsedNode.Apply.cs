@@ -206,7 +206,7 @@ internal sealed partial class RehearsedNode
     private void StartTrial(NodeConfig config, TimeSpan length)
     {
         _trial?.Dispose();
-        // After two applies in try mode, the second reverts to the config of the first (RollbackToConfigAfter).
+        // If try mode is used twice in a row, the timeout reverts to the first tried config, not to the saved one (RollbackToConfigAfter).
         _beforeTrial = _active;
         CutOffBy(config);
         _active = config;
@@ -277,7 +277,7 @@ internal sealed partial class RehearsedNode
     private static bool TakesEffectAtOnce(NodeConfig before, NodeConfig after) =>
         YamlPaths.Canonical(before.Main, ApplyCost.LivePaths.Contains) == YamlPaths.Canonical(after.Main, ApplyCost.LivePaths.Contains);
 
-    /// <summary>Compares the part of two configs that covers links, addresses, routes and the firewall.</summary>
+    /// <summary>Returns true if the configs differ in links, addresses, routes or the firewall.</summary>
     private static bool NetworkDiffers(NodeConfig one, NodeConfig other) => NetworkPart(one) != NetworkPart(other);
 
     private static string NetworkPart(NodeConfig config) =>

@@ -70,7 +70,7 @@ internal sealed partial class RehearsedNode
     /// Lists the etcd members, which requires a leader. Talos forwards a non-local query to a random control plane (v1alpha1_server.go,
     /// EtcdMemberList). The simulation picks the learner if there is one.
     /// </summary>
-    /// <exception cref="Refusal">No member runs here, or there is no quorum.</exception>
+    /// <exception cref="Refusal">etcd is not running on this node, the member is a learner, or there is no quorum.</exception>
     public IReadOnlyList<EtcdMembership> EtcdMembers(bool local = true)
     {
         lock (_simulation.Gate)
@@ -121,7 +121,7 @@ internal sealed partial class RehearsedNode
         return etcd;
     }
 
-    /// <exception cref="Refusal">No member runs here.</exception>
+    /// <exception cref="Refusal">etcd is not running on this node.</exception>
     public byte[] TakeEtcdSnapshot()
     {
         lock (_simulation.Gate)
@@ -140,7 +140,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>EtcdRecover, with its preconditions in Talos' order (v1alpha1_server.go).</summary>
+    /// <summary>Checks the preconditions of EtcdRecover in Talos' order (v1alpha1_server.go).</summary>
     public void CheckEtcdRecovery()
     {
         lock (_simulation.Gate)
@@ -223,7 +223,9 @@ internal sealed partial class RehearsedNode
         EtcdRuns(etcd);
     }
 
-    /// <summary>The leader of another cluster has replaced this member's data; called under the lock.</summary>
+    /// <summary>
+    /// Moves this member to another etcd cluster, whose leader has overwritten its data. Called under the simulation lock.
+    /// </summary>
     public void MoveToEtcd(EtcdState etcd)
     {
         _etcd = etcd;

@@ -21,8 +21,8 @@ internal sealed partial class RehearsedNode
     public bool HasOldFilterAgent { get; set; }
 
     /// <summary>
-    /// Talos restarts the service when its config document changes or is removed. Adding the document does not restart a running service
-    /// (Talos: controllers/runtime/extension_service.go, handleRestart).
+    /// Restarts the filter service if its config document changed or was removed. As in Talos, adding the document does not restart a
+    /// running service (Talos: controllers/runtime/extension_service.go, handleRestart).
     /// </summary>
     private void FilterMayChange()
     {

@@ -20,7 +20,9 @@ internal sealed partial class RehearsedNode
 
     public KernelLogState KernelLog => field ??= new(_simulation.Clock);
 
-    /// <summary>Services with 'configuration: true' among their dependencies (siderolabs/extensions).</summary>
+    /// <summary>
+    /// Extension services that wait for an ExtensionServiceConfig, because they depend on 'configuration: true' (siderolabs/extensions).
+    /// </summary>
     private static readonly string[] s_servicesWithDocument =
     [
         "bird2",
@@ -195,12 +197,14 @@ internal sealed partial class RehearsedNode
         {
             FailInstallSequence(phase: 2, problem);
 
-            // Unless the installer has partitioned the disk, the node comes back blank.
+            // Unless the installer has partitioned the disk, the node reboots into maintenance mode without a config.
             BeginReboot("reboot", "install failed", "");
         }
     }
 
-    /// <summary>Talos reports the error in a separate event after the sequence has stopped (v1alpha1_controller.go, Run).</summary>
+    /// <summary>
+    /// Publishes the end of the install sequence and then its error, in separate events as Talos does (v1alpha1_controller.go, Run).
+    /// </summary>
     private void FailInstallSequence(int phase, string problem)
     {
         PublishSequence("install", SequenceEvent.Types.Action.Stop);
@@ -221,7 +225,7 @@ internal sealed partial class RehearsedNode
             : $"{plain}~{(parts.Length == 1 ? 0 : int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture)) + 1}.efi";
     }
 
-    /// <summary>Installer images are tagged with the Talos version that they carry.</summary>
+    /// <summary>Returns the Talos version in an installer image's tag, or null if the tag has no version that can be simulated.</summary>
     private static ReleaseVersion? VersionOf(string image) =>
         (InstallerTag.Find(image)?.Talos ?? StaticPodSettings.VersionOf(image)) is { } version && TalosTraits.IsRehearsed(version)
             ? version

@@ -213,7 +213,7 @@ internal sealed partial class RehearsedNode
         SetApi(NodeApiMode.Maintenance);
     }
 
-    /// <summary>The boot sequence of a configured node, from the moment that it has its config.</summary>
+    /// <summary>Runs the rest of the boot sequence once the node has its config.</summary>
     private void StartWith(NodeConfig config)
     {
         _active = config;

@@ -6,7 +6,9 @@ internal sealed partial class RehearsedNode
     /// <summary>The entry that Talos reads from systemd-boot's variables (Talos: controllers/runtime/booted_entry.go).</summary>
     public string? BootedEntry { get; private set; }
 
-    /// <summary>systemd-boot's variable LoaderEntryDefault, which the installer and a rollback write.</summary>
+    /// <summary>
+    /// The value of systemd-boot's variable LoaderEntryDefault, which the installer and a rollback set. Null on a BIOS machine.
+    /// </summary>
     public string? DefaultEntry => Info.Hardware.Bios ? null : _disk.Entry;
 
     private void LoadSystem(bool isKexec)

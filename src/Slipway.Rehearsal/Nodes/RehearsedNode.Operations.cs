@@ -15,7 +15,7 @@ internal sealed partial class RehearsedNode
     private bool _lifecycleBusy;
     private RequiredNetwork? _wayIn;
 
-    /// <summary>Images of Talos' own containers, or those of pods.</summary>
+    /// <summary>Lists the images of Talos' system containers, or of pods if <paramref name="isForPods"/> is true.</summary>
     public IReadOnlyList<string> ImageNames(bool isForPods = false)
     {
         lock (_simulation.Gate)
@@ -24,7 +24,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>How long each part of an installer's run takes.</summary>
+    /// <summary>Returns the duration of one step of an installer run.</summary>
     public TimeSpan LifecycleStep()
     {
         lock (_simulation.Gate)
@@ -312,7 +312,7 @@ internal sealed partial class RehearsedNode
     {
         if (StrikesOnce(Misconfiguration.PowerCutInUpgrade))
         {
-            // The installer removes the other entry first, and changes the default last.
+            // The installer removes the fallback boot entry first and changes the default entry last, so only the fallback is lost.
             _disk = _disk with { Previous = null };
             GoDown("power cut", TimeSpan.FromMinutes(1));
             return false;

@@ -26,7 +26,7 @@ internal sealed partial class RehearsedNode
 
     public NetworkLeftovers NetworkTraces { get; } = new();
 
-    /// <summary>A CNI's config file stays until the next boot, even if the Node is deleted.</summary>
+    /// <summary>Whether a CNI has written its config file. The file stays until the next boot, even if the Node is deleted.</summary>
     public bool HasCniConfig { get; private set; }
 
     /// <summary>True once Talos can read its Node from Kubernetes.</summary>
@@ -84,7 +84,7 @@ internal sealed partial class RehearsedNode
         return unmet;
     }
 
-    /// <summary>Called by the cluster under the simulation lock.</summary>
+    /// <summary>Sets whether the Kubernetes Node is Ready. Called by the cluster under the simulation lock.</summary>
     public void SetKubernetesReady(bool ready)
     {
         if (KubernetesReady != ready && Api == NodeApiMode.Cluster)

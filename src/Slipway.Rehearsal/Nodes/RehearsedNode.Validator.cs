@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Nodes;
 /// <content>Makes a validator exit at startup if the machine's disks or NIC do not support its arguments.</content>
 internal sealed partial class RehearsedNode
 {
-    /// <summary>A validator has run here since the data disks were formatted or emptied.</summary>
+    /// <summary>True if a validator has run on this node since the data disks were formatted or emptied.</summary>
     private bool _hasLedger;
 
     /// <summary>

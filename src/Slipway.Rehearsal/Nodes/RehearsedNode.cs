@@ -48,7 +48,7 @@ internal sealed partial class RehearsedNode
 
     public MachineInfo Info { get; private set; }
 
-    /// <summary>Traits of the Talos that runs now, which an upgrade changes.</summary>
+    /// <summary>The traits of the running Talos version. They change with an upgrade.</summary>
     public TalosTraits Traits { get; private set; }
 
     public NodeApiMode Api { get; private set; } = NodeApiMode.Away;
@@ -84,7 +84,9 @@ internal sealed partial class RehearsedNode
     /// <summary>The partitions of EPHEMERAL and of user volumes. They remain when the node's config is wiped.</summary>
     public VolumePartitions Volumes { get; } = new();
 
-    /// <summary>The disk as it was at the last boot: an image that was written since then does not run yet.</summary>
+    /// <summary>
+    /// The disk content at the last boot, which describes the running system. An image written since then is not included.
+    /// </summary>
     public NodeDisk Booted { get; private set; } = new();
 
     public bool IsControlPlane => _active is { IsControlPlane: true };

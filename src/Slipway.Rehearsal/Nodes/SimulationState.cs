@@ -29,10 +29,10 @@ internal sealed class SimulationState(
 
     public Lock Gate { get; } = new();
 
-    /// <summary>The packet filter's real agents; null if a fake writes their output instead.</summary>
+    /// <summary>The real agent processes of the packet filter; null if their output is simulated.</summary>
     public NodeAgents? Agents { get; init; }
 
-    /// <summary>Null until the simulated Kubernetes runs.</summary>
+    /// <summary>The simulated validator containers; null until the simulated Kubernetes runs.</summary>
     public ValidatorContainers? Validators { get; set; }
 
     /// <summary>The ledger disks of voting validators. Lock this object itself to access it.</summary>

@@ -17,12 +17,12 @@ internal sealed class VolumePartitions
 {
     public const string Ephemeral = "EPHEMERAL";
 
-    /// <summary>The space of the boot loader, META and STATE on the system disk.</summary>
+    /// <summary>The bytes that the boot loader, META and STATE occupy on the system disk.</summary>
     public const long ReservedBytes = 2204L << 20;
 
     private const long DefaultMinBytes = 100L << 20;
 
-    /// <summary>The list is replaced and never changed, so that API calls can read it without a lock.</summary>
+    /// <summary>An immutable list that is replaced on each change, so that API calls can read it without a lock.</summary>
     private IReadOnlyList<VolumePartition> _partitions = [];
 
     public IEnumerable<VolumePartition> UserVolumes => _partitions.Where(partition => partition.Label != Ephemeral);
@@ -75,7 +75,10 @@ internal sealed class VolumePartitions
         return disk.Size - reserved - _partitions.Where(partition => partition.Device == disk.Device).Sum(partition => partition.Size);
     }
 
-    /// <summary>A maxSize is a size or a percentage of the free space. With a minus sign, it is the space to leave free.</summary>
+    /// <summary>
+    /// Converts a maxSize to bytes. A maxSize is a size or a percentage of the free space; with a minus sign, it is the space to leave
+    /// free.
+    /// </summary>
     private static long ResolveSize(string maxSize, long freeBytes)
     {
         var amount = maxSize.TrimStart('-');

@@ -77,7 +77,10 @@ internal static class NodeAddressing
         return hasDhcp || own.Contains(info.Lease) ? info.Lease : own.Find(IPAddress.IsLoopback) ?? info.Lease;
     }
 
-    /// <summary>Linux refuses a route whose gateway is not on the link (net/ipv4/fib_semantics.c, fib_check_nh).</summary>
+    /// <summary>
+    /// Lists the link's routes, except those that Linux rejects because the gateway is not on the link (net/ipv4/fib_semantics.c,
+    /// fib_check_nh).
+    /// </summary>
     public static IEnumerable<(string Destination, string? Gateway)> Routes(HostedLink link)
     {
         var onLink = link.Addresses.Concat(link.Routes.Where(route => route.Gateway is null).Select(route => route.Destination)).ToList();

@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Resources;
 /// <param name="Updated">When the resource last changed. If null, the time when the change is first read is used.</param>
 internal sealed record ResourceBody(string Id, string Yaml, byte[]? Proto = null, DateTimeOffset? Updated = null)
 {
-    /// <summary>Keys of labels; Talos gives the labels of these resources no values.</summary>
+    /// <summary>The label keys. Talos gives these labels no values.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
     /// <summary>The finalizers, which prevent the resource from being destroyed.</summary>

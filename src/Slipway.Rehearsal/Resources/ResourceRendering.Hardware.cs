@@ -24,7 +24,10 @@ internal static partial class ResourceRendering
         );
     }
 
-    /// <summary>Talos reads only the one-byte counts of SMBIOS (adapters/hardware/processor.go).</summary>
+    /// <summary>
+    /// Renders the processor. Counts are capped at 255, because Talos reads only the one-byte SMBIOS fields
+    /// (adapters/hardware/processor.go).
+    /// </summary>
     private static IEnumerable<ResourceBody> Processors(RehearsedNode node)
     {
         var hardware = node.Info.Hardware;

@@ -239,7 +239,7 @@ internal static partial class ResourceRendering
             .Prepend(Route("lo", "127.0.0.0/8", null, "local", "kernel"))
             .DistinctBy(route => route.Id);
 
-    /// <summary>Talos reports a default route without a destination.</summary>
+    /// <summary>Renders a route. As in Talos, a default route has an empty destination.</summary>
     private static ResourceBody Route(string link, string destination, string? gateway, string table, string protocol)
     {
         var family = (gateway ?? destination).Contains(':', StringComparison.Ordinal) ? "inet6" : "inet4";

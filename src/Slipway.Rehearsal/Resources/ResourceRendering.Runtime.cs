@@ -161,7 +161,9 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> Versions(RehearsedNode node) =>
         [new("version", $"name: Talos\nversion: {node.Traits.Version}\n")];
 
-    /// <summary>The resource is destroyed while its service does not run (Talos: controllers/v1alpha1/service.go).</summary>
+    /// <summary>
+    /// Renders the running services. Talos has no resource for a service that is not running (Talos: controllers/v1alpha1/service.go).
+    /// </summary>
     private static IEnumerable<ResourceBody> Services(RehearsedNode node) =>
         node
             .Services.Where(service => service.State == "Running")

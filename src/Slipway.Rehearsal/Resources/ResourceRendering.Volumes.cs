@@ -35,7 +35,10 @@ internal static partial class ResourceRendering
                 )
             );
 
-    /// <summary>The kernel also lists the partition of an MBR table, which has no name and which Talos does not discover.</summary>
+    /// <summary>
+    /// Renders the disks and partitions that the kernel lists. These include an unnamed MBR partition, which is not among Talos' discovered
+    /// volumes.
+    /// </summary>
     private static IEnumerable<ResourceBody> BlockDevices(RehearsedNode node) =>
         node.Info.Hardware.Disks.SelectMany(disk =>
             node.ListPartitionLabels(disk)

@@ -84,7 +84,7 @@ internal static partial class ResourceRendering
         return $"{size.ToString(size < 10 ? "F1" : "F0", System.Globalization.CultureInfo.InvariantCulture)} {units[power]}";
     }
 
-    /// <summary>A JSON string is a YAML double-quoted scalar too.</summary>
+    /// <summary>Quotes text for YAML. A JSON string is also a valid YAML double-quoted scalar.</summary>
     private static string Quote(string text) => System.Text.Json.JsonSerializer.Serialize(text, s_relaxed);
 
     private static readonly System.Text.Json.JsonSerializerOptions s_relaxed = new()

@@ -114,7 +114,7 @@ internal static class SpecEncoding
 
     private static Encoder Message(params Field[] fields) => (number, value) => ProtoFields.Bytes(number, Encode(fields, value));
 
-    /// <summary>An address, with or without the length of its prefix.</summary>
+    /// <summary>Encodes an IP address with an optional prefix length.</summary>
     private static byte[] Prefix(int number, YamlNode value)
     {
         var parts = value.TextAt()!.Split('/');

@@ -10,7 +10,10 @@ using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Rehearsal.Services;
 
-/// <summary>machine.ImageService (Talos 1.13): images in the node's containerd. Every reference can be pulled.</summary>
+/// <summary>
+/// machine.ImageService (Talos 1.13): images in the node's containerd. Any reference can be pulled, except an Image Factory image with an
+/// unknown schematic.
+/// </summary>
 internal sealed class ImageApi : ImageService.ImageServiceBase
 {
     public const long Size = 180_000_000;

@@ -67,7 +67,7 @@ internal sealed partial class MachineApi
         return Task.FromResult(new MountsResponse { Messages = { mounts } });
     }
 
-    /// <summary>Counters grow with virtual time, as on a machine with a little background traffic.</summary>
+    /// <summary>Returns NIC counters that grow with virtual time, as on a machine with light background traffic.</summary>
     public override Task<NetworkDeviceStatsResponse> NetworkDeviceStats(Empty request, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;

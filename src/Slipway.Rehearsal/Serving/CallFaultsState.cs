@@ -6,7 +6,10 @@ internal sealed class CallFaultsState(FaultsState faults)
     private readonly Dictionary<(Fault Fault, string Node), int> _seen = [];
     private readonly Lock _gate = new();
 
-    /// <summary>Returns true if this call must be cut. Each true result consumes one of the fault's repetitions.</summary>
+    /// <summary>
+    /// Returns true if this call's connection must be cut. A fault skips its first Skip matching calls and then affects the next Times
+    /// calls.
+    /// </summary>
     public bool Strikes(FaultKind kind, string method, string node)
     {
         foreach (var fault in faults.Armed)

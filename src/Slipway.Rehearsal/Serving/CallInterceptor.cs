@@ -16,7 +16,8 @@ namespace Slipway.Rehearsal.Serving;
 internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
 {
     /// <summary>
-    /// The method name under which faults see a dry run, so that dry runs do not consume the faults meant for ApplyConfiguration.
+    /// The method name that injected faults are matched against for a dry run, so that dry runs do not consume the faults meant for
+    /// ApplyConfiguration.
     /// </summary>
     private const string DryRun = "DryRun";
 
@@ -86,7 +87,7 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
                     }
                     catch (OperationCanceledException) when (call is ServedCall { IsCut: true })
                     {
-                        // The cut is reported below, also for handlers that return without an exception.
+                        // The disconnect is reported below, which also covers handlers that return without an exception.
                     }
 
                     return call is ServedCall { IsCut: true }

@@ -76,7 +76,7 @@ internal static class CallRouting
                 throw new Refusal(RefusalCode.Internal, $"invalid target \"{name}\"");
             }
 
-            // apid dials the address, and accepts only a certificate of its own cluster.
+            // The machine at this address may be reachable but outside the cluster. apid then rejects its certificate.
             var isStranger = self.Simulation.Machines.Any(other =>
                 name == other.Info.Address.ToString() && other.Api is NodeApiMode.Maintenance or NodeApiMode.Cluster
             );

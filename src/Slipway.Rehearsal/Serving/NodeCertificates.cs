@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Serving;
 /// </summary>
 internal sealed class NodeCertificates(RehearsedNode node)
 {
-    /// <summary>Talos renews at half the lifetime.</summary>
+    /// <summary>The age at which a certificate is renewed. Talos renews at half of the 24-hour lifetime.</summary>
     private static readonly TimeSpan s_renewAfter = TimeSpan.FromHours(12);
 
     private readonly Lock _gate = new();

@@ -12,7 +12,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>Corrupts every response of a node that has an injected <see cref="FaultKind.Lie"/> fault.</summary>
+/// <summary>
+/// Corrupts every response of a node that has the injected fault <see cref="FaultKind.Lie"/>, which simulates a malicious node.
+/// </summary>
 internal sealed class ResponseCorruptor : Interceptor
 {
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -104,7 +106,7 @@ internal sealed class ResponseCorruptor : Interceptor
 /// <summary>Inserts terminal escape codes into the strings of a response.</summary>
 internal static class HostileText
 {
-    /// <summary>Writes to the clipboard, clears the screen, renames the window and hides what follows.</summary>
+    /// <summary>Escape codes that write to the clipboard, clear the screen, rename the window and hide the text that follows.</summary>
     public const string Codes = "\u001b]52;c;cm0gLXJmIH4=\u0007\u001b[2J\u001b]0;owned\u0007\u001b[8m\u202e";
 
     public static T Into<T>(T answer, Lie? lie)

@@ -84,7 +84,10 @@ internal static class ResponseMerger
             Status = new Talos.Wire.Rpc.Status { Code = (int)status.StatusCode, Message = status.Detail },
         };
 
-    /// <param name="call">Used for every write: gRPC aborts the whole call when the token of one write is cancelled.</param>
+    /// <param name="call">
+    /// The call's cancellation token. Every write uses it instead of a per-node token, because gRPC aborts the whole call when one write is
+    /// canceled.
+    /// </param>
     private sealed class SharedStream<T>(IServerStreamWriter<T> inner, SemaphoreSlim turn, string? name, CancellationToken call)
         : IServerStreamWriter<T>
     {

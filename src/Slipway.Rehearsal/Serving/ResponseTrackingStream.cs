@@ -23,7 +23,7 @@ internal sealed class ResponseTrackingStream(Stream inner) : ConnectionStream
 
     private bool HasHeader => _sent >= _header.Length;
 
-    /// <summary>The first three bytes of the header.</summary>
+    /// <summary>The payload length, from the first three bytes of the frame header.</summary>
     private int PayloadLength => BinaryPrimitives.ReadInt32BigEndian(_header) >>> 8;
 
     private byte FrameType => _header[3];
@@ -32,7 +32,9 @@ internal sealed class ResponseTrackingStream(Stream inner) : ConnectionStream
 
     private int StreamId => BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5));
 
-    /// <summary>Grows by the payload's length as soon as the header is complete.</summary>
+    /// <summary>
+    /// The frame length as far as it is known: only the header's length until the header is complete, then header plus payload.
+    /// </summary>
     private int KnownFrameLength => HasHeader ? _header.Length + PayloadLength : _header.Length;
 
     private bool EndsStream => FrameType == ResetStream || (FrameType is Data or Headers && (Flags & EndStreamFlag) != 0);

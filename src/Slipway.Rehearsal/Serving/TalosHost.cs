@@ -18,7 +18,7 @@ namespace Slipway.Rehearsal.Serving;
 /// </summary>
 internal sealed class TalosHost : IAsyncDisposable
 {
-    /// <summary>Talos' own limit in both directions.</summary>
+    /// <summary>The maximum gRPC message size in both directions, as in Talos.</summary>
     private const int MaxMessage = 32 * 1024 * 1024;
 
     private readonly List<(RehearsedNode Node, NodeTls Tls)> _machines;

@@ -13,7 +13,8 @@ internal sealed class ClockUsers
         // Count only pool threads. A dedicated thread, such as Kestrel's heartbeat, stays in its flow even while it sleeps.
         if (Thread.CurrentThread.IsThreadPoolThread)
         {
-            // This order ensures that a user's thread is never counted as belonging to another clock.
+            // Increment the per-clock counts before the global counters and decrement them afterwards, so that AreIdle never mistakes a
+            // user's thread for unrelated work.
             Array.ForEach(change.CurrentValue ?? [], users => users.Count(1));
             Interlocked.Add(ref s_entered, change.PreviousValue is null ? 1 : 0);
             Interlocked.Add(ref s_left, change.CurrentValue is null ? 1 : 0);
@@ -33,8 +34,8 @@ internal sealed class ClockUsers
     public TimeSpan Rested => Volatile.Read(ref _running) > 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(Volatile.Read(ref _changed));
 
     /// <summary>
-    /// Whether the thread pool has no work for this clock's users. Queued work and threads in unregistered flows could belong to a user, so
-    /// the queue must be empty and every busy thread must be in a registered flow that does not use this clock.
+    /// Whether the thread pool has no work for this clock's users. Queued work and unregistered flows might belong to a user. The queue
+    /// must therefore be empty, and every busy thread must be in a registered flow that does not use this clock.
     /// </summary>
     public bool AreIdle
     {

@@ -17,16 +17,16 @@ public sealed partial class VirtualClock
     private static readonly TimeSpan s_quietAtMost = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
-    /// Jumps of this length or more require a longer idle time. They nearly always reach a timeout whose work has not started yet, which
-    /// can happen on a loaded machine.
+    /// The jump length from which the process must be idle for longer. Such a jump nearly always means that a timeout is about to fire
+    /// before its work has started, which can happen on a loaded machine.
     /// </summary>
     private static readonly long s_farLeap = TimeSpan.FromMinutes(2).Ticks;
 
     private static readonly TimeSpan s_quietBeforeFarLeap = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The wait before time jumps although a user is running, since the user may be blocked on a timer. It is longer than any thread stall
-    /// on a busy machine.
+    /// How long to wait before time jumps while code that uses this clock is still running. That code may be blocked on a timer. The wait
+    /// is longer than any thread stall on a busy machine.
     /// </summary>
     private static readonly TimeSpan s_quietBesideUser = TimeSpan.FromSeconds(30);
 
@@ -131,7 +131,7 @@ public sealed partial class VirtualClock
             due.Add(timer);
             if (timer.Period > 0)
             {
-                // A timer whose period is shorter than s_grain fires once per grain.
+                // Move the timer past the current time, so that a period shorter than s_grain fires once per s_grain.
                 timer.Due = Math.Max(timer.Due + timer.Period, now + 1);
                 again.Add(timer);
             }

@@ -14,7 +14,8 @@ namespace Slipway.Rehearsal;
 public sealed partial class VirtualClock : TimeProvider, IDisposable
 {
     /// <summary>
-    /// The clock's resolution. Timers due within one grain fire together, so that many pollers share one wait for idleness.
+    /// The clock's resolution. Timers due in the same interval of this length fire together, so that many polling loops share one wait for
+    /// idleness.
     /// </summary>
     private static readonly long s_grain = TimeSpan.FromMilliseconds(100).Ticks;
 

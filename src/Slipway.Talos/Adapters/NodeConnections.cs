@@ -10,8 +10,8 @@ using Slipway.Talos.Pki;
 namespace Slipway.Talos.Adapters;
 
 /// <summary>
-/// The two connection types of a node: with a client certificate, and without one in maintenance mode. Both use the same port, and a node
-/// can change between them. Only the first can go through an endpoint.
+/// Holds a node's two connections: one with a client certificate, and one without for maintenance mode. Both use the same port, and a node
+/// can switch between the modes. Only the connection with a certificate can go through an endpoint.
 /// </summary>
 internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentials, TalosChannelFactory channels, RouteFinder routes)
     : IDisposable
@@ -31,7 +31,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
     /// </summary>
     private bool _isDirect;
 
-    /// <summary>Connection type that worked last; tried first.</summary>
+    /// <summary>True if the maintenance mode connection was the last to work. That connection type is tried first.</summary>
     public bool LastWasMaintenance { get; set; }
 
     /// <summary>
@@ -97,7 +97,10 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         }
     }
 
-    /// <summary>Connects to a machine in maintenance mode, only if it has this key. The caller must dispose the connection.</summary>
+    /// <summary>
+    /// Connects to a machine in maintenance mode, and accepts it only if its certificate has this fingerprint. The caller must dispose the
+    /// connection.
+    /// </summary>
     /// <param name="fingerprint">Null to accept any machine.</param>
     public TalosConnection ToOwnerOf(string? fingerprint) => ToBlank(Lease ?? node.Address, fingerprint);
 
@@ -134,7 +137,10 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         }
     }
 
-    /// <summary>Closes a connection after a timeout: the node may be gone, and later calls on it would time out too.</summary>
+    /// <summary>
+    /// Closes a failed connection so that the next call opens a new one. After a timeout, later calls on the old connection could time out
+    /// too.
+    /// </summary>
     public void Drop(TalosConnection connection, bool timedOut)
     {
         lock (_gate)

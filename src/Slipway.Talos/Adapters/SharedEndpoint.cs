@@ -14,7 +14,9 @@ namespace Slipway.Talos.Adapters;
 /// </summary>
 internal sealed class SharedEndpoint(TalosEndpoints endpoints, ClientCredentials credentials, TalosChannelFactory channels)
 {
-    /// <summary>Below the 100 streams that HTTP/2 servers usually allow on a connection.</summary>
+    /// <summary>
+    /// The maximum number of parallel queries. It is below the 100 streams that HTTP/2 servers usually allow on a connection.
+    /// </summary>
     private const int AtOnce = 64;
 
     /// <returns>The answers by node name.</returns>

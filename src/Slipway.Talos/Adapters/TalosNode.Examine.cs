@@ -190,7 +190,10 @@ internal sealed partial class TalosNode
     private static ProcessorObservation? Processor(IReadOnlyList<Wire.Machine.CPUInfo> processors) =>
         processors is [var first, ..] ? new ProcessorObservation(processors.Count, first.ModelName, [.. first.Flags]) : null;
 
-    /// <summary>Returns null when the node or our role does not support the call; connection errors are still thrown.</summary>
+    /// <summary>
+    /// Returns null if the call fails, for example because the node does not support it or the client's role is not allowed to make it.
+    /// Errors for an unreachable or untrusted node, and TLS errors, are still thrown.
+    /// </summary>
     private static async Task<T?> OrNull<T>(Func<Task<T?>> ask)
         where T : class
     {

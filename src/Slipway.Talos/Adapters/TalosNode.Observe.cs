@@ -100,8 +100,9 @@ internal sealed partial class TalosNode
     }
 
     /// <summary>
-    /// Examines a machine whose fingerprint differs from the spec: it may have rebooted into maintenance mode, be another machine, or
-    /// belong to another cluster. In the first two cases it still reports its version.
+    /// Builds the observation of a node that could not be read. After a fingerprint mismatch, reconnects without a fingerprint to identify
+    /// the machine. A machine of another cluster then requires a client certificate; otherwise the fingerprint of the responding machine is
+    /// reported.
     /// </summary>
     /// <param name="stranger">The error about a certificate from another CA, if any.</param>
     private async Task<NodeObservation> ExplainAsync(
@@ -166,7 +167,7 @@ internal sealed partial class TalosNode
     )
     {
         var facts = new NodeResources(new ResourceState(connection));
-        // Check first whether the node answers at all.
+        // Read the version first, which also shows whether the node responds.
         var version = await VersionAsync(connection, facts, cancellationToken);
         var status = await facts.StatusAsync(cancellationToken);
         var seen = new NodeObservation
@@ -218,7 +219,7 @@ internal sealed partial class TalosNode
                     .Distinct(),
             ],
             Links = [.. (await links).Where(link => link.Name != "lo").Select(link => ToObservation(link, addresses.Result))],
-            // Talos lists its own root file system and its extensions, which are mounted from files.
+            // Skip loop devices, on which Talos mounts its root file system and extensions.
             Disks =
             [
                 .. (await disks)
@@ -325,7 +326,10 @@ internal sealed partial class TalosNode
             Members = [.. resource.Texts("secondary_disks").Distinct().Select(id => $"/dev/{id}")],
         };
 
-    /// <summary>Treat a node with an unreadable config as unreachable, so that the other nodes are still checked.</summary>
+    /// <summary>
+    /// Returns the config, or throws if it cannot be parsed. The node is then reported as unreachable, and the other nodes are still
+    /// checked.
+    /// </summary>
     private Sensitive? Checked(TalosConnection connection, Sensitive? config)
     {
         if (config is null || config.Reveal() == _readable?.Reveal() || ReportedConfig.Problem(config.Reveal()) is not { } problem)

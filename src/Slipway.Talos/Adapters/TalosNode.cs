@@ -24,7 +24,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public async Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken)
     {
-        // Rendered configs are checked before planning, but the emergency switch and rollbacks edit configs separately, so check here too.
+        // Rendered configs are checked before planning, but the packet filter's emergency switch and rollbacks edit configs separately, so
+        // check here too.
         if (ReportedConfig.FindExcess(request.Config.Reveal()) is { } excess)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{Spec.Name}: its config was not sent: Slipway could not read it back")
@@ -355,8 +356,9 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         };
 
     /// <summary>
-    /// Runs an etcd query, and on failure reads the service state to distinguish a stopped etcd from a slow one. Talos waits until the
-    /// call's deadline in both cases, and fails without a status code before it has written etcd's certificates (internal/pkg/etcd).
+    /// Runs an etcd query. If it fails, reads the etcd service's state to distinguish a stopped etcd from a slow one, because Talos waits
+    /// until the call's deadline in both cases. The state is also read after an error without a status code, which Talos returns until it
+    /// has written etcd's certificates (internal/pkg/etcd).
     /// </summary>
     private Task<T> QueryEtcdAsync<T>(Func<EtcdApi, Task<T>> query, CancellationToken cancellationToken) =>
         QueryAsync(

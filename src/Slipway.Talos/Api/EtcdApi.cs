@@ -110,6 +110,6 @@ public sealed class EtcdApi(TalosConnection connection)
     public async Task LeaveAsync(CancellationToken cancellationToken) =>
         _ = await _machine.EtcdLeaveClusterAsync(new Wire.Machine.EtcdLeaveClusterRequest(), cancellationToken: cancellationToken);
 
-    // As etcdctl prints member ids.
+    // Formats a member id as etcdctl prints it.
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 }

@@ -39,7 +39,7 @@ public sealed class EventsApi(TalosConnection connection)
         );
         await foreach (var wire in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
-            // The first event is empty. Compare only the part of the type after the slash.
+            // The first event has no data. Type URLs have a Talos-specific prefix, so compare only the part after the last slash.
             if (
                 wire.Data is { } data
                 && s_parsers.TryGetValue(data.TypeUrl[(data.TypeUrl.LastIndexOf('/') + 1)..], out var parser)

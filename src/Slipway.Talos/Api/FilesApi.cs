@@ -24,7 +24,7 @@ public sealed class FilesApi(TalosConnection connection)
     private readonly Wire.Machine.MachineService.MachineServiceClient _machine = new(connection.Invoker);
 
     /// <summary>Reads a regular file; needs os:admin.</summary>
-    /// <exception cref="SlipwayException">NotFound.</exception>
+    /// <exception cref="SlipwayException">NotFound: the file does not exist.</exception>
     public async Task ReadAsync(string path, Stream target, CancellationToken cancellationToken)
     {
         using var call = _machine.Read(new Wire.Machine.ReadRequest { Path = path }, cancellationToken: cancellationToken);
@@ -88,7 +88,7 @@ public sealed class FilesApi(TalosConnection connection)
     }
 
     /// <summary>Streams a regular file in chunks; needs os:admin.</summary>
-    /// <exception cref="SlipwayException">NotFound.</exception>
+    /// <exception cref="SlipwayException">NotFound: the file does not exist.</exception>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadChunksAsync(string path, CancellationToken cancellationToken) =>
         Messages.PiecesAsync(
             () => _machine.Read(new Wire.Machine.ReadRequest { Path = path }, cancellationToken: cancellationToken),
@@ -121,8 +121,8 @@ public sealed class FilesApi(TalosConnection connection)
     }
 
     /// <summary>
-    /// Detects a file that opened but could not be read, for which Talos returns no data and no error (pkg/chunker/stream). This works only
-    /// under /sys and /proc, where files contain at least a line break; other files may really be empty.
+    /// Returns true for a file that Talos opened but could not read; Talos then returns no data and no error (pkg/chunker/stream). This
+    /// works only under /sys and /proc, where files contain at least a line break. Other files may really be empty.
     /// </summary>
     internal static bool IsFailedRead(string path, string text) =>
         text.Length == 0 && (path.StartsWith("/sys/", StringComparison.Ordinal) || path.StartsWith("/proc/", StringComparison.Ordinal));

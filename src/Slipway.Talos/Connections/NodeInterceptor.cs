@@ -41,7 +41,8 @@ internal sealed class NodeInterceptor(
     )
     {
         var method = context.Method.FullName;
-        // Log methods have limits suited to following. A log that is read once gets the stricter limits of a file read.
+        // The log methods have no size limit and a long deadline, for following a log. Without follow, use the stricter limits of a file
+        // read.
         var limitsOf = request is LogsRequest { Follow: false } or DmesgRequest { Follow: false } ? StreamLimits.ReadFile : method;
         var call = continuation(request, Prepare(context, limitsOf));
         var reader = new MappedReader<TResponse>(this, call.ResponseStream, method, limitsOf, context.Options.CancellationToken);

@@ -1,8 +1,8 @@
 namespace Slipway.Talos.Connections;
 
 /// <summary>
-/// Deadline of each API call. Calls without an entry fail. Streams have deadlines too, because a node can disappear without closing the
-/// connection.
+/// The deadline of each API call. A call to a method that is not listed fails. Streams have deadlines too, because a node can disappear
+/// without closing the connection.
 /// </summary>
 public static class RpcDeadlines
 {
@@ -85,7 +85,8 @@ public static class RpcDeadlines
     };
 
     /// <summary>
-    /// Returns a method's deadline for a custom request timeout. Quick calls get exactly that timeout, and other calls get at least that.
+    /// Returns a method's deadline for a custom request timeout. Calls with the 10-second default get exactly that timeout; other calls get
+    /// the longer of their default and that timeout.
     /// </summary>
     internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout)
     {

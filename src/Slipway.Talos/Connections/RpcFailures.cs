@@ -154,7 +154,7 @@ internal static partial class RpcFailures
             return (FailureReason.TimedOut, $"no response within {limit.TotalSeconds:0} s", LateAnswer.Hint);
         }
 
-        // A member that joins is a learner until it has caught up.
+        // A joining etcd member is a learner until it has caught up, so this error is temporary.
         if (detail.EndsWith("etcdserver: rpc not supported for learner", StringComparison.Ordinal))
         {
             return (FailureReason.NotYet, found, null);
@@ -215,7 +215,7 @@ internal static partial class RpcFailures
         };
     }
 
-    /// <summary>Returns null when the connection did not cause the failure.</summary>
+    /// <summary>Classifies a failure that the connection caused. Returns null for any other failure.</summary>
     private static (FailureReason, string, string?)? FromTransport(Exception[] causes)
     {
         if (causes.OfType<TimeoutException>().FirstOrDefault() is { } timeout)
@@ -241,7 +241,7 @@ internal static partial class RpcFailures
         return null;
     }
 
-    /// <summary>Talos returns the errors of etcd and of Go without a code, so only the call and the text identify them.</summary>
+    /// <summary>Classifies an error by its call and text, because Talos returns errors of etcd and of Go without a status code.</summary>
     private static (FailureReason, string, string?) FromUnknownCode(string call, string detail, string found) =>
         call switch
         {
@@ -282,7 +282,9 @@ internal static partial class RpcFailures
         detail.Contains("not supported", StringComparison.OrdinalIgnoreCase)
         || detail.Contains("not registered", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>gRPC stores the cause outside the chain of inner exceptions.</summary>
+    /// <summary>
+    /// Lists an error and its causes. This includes gRPC's DebugException, which is not in the chain of inner exceptions.
+    /// </summary>
     private static IEnumerable<Exception> Causes(Exception error)
     {
         for (var cause = error; cause is not null; )
@@ -292,7 +294,7 @@ internal static partial class RpcFailures
         }
     }
 
-    /// <summary>False for a connection that was cut during a call.</summary>
+    /// <summary>Returns true if the connection was never established, and false if it was lost during a call.</summary>
     private static bool NeverConnected(SocketException error) =>
         error.SocketErrorCode is not (SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.Shutdown);
 }

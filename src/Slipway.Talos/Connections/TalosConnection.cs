@@ -47,7 +47,7 @@ public sealed class TalosConnection : IDisposable
             // TlsDialer handles the proxy itself.
             UseProxy = false,
         };
-        // http, because TlsDialer does TLS below HTTP; .NET's own handler cannot use Ed25519 keys.
+        // The scheme is http because TlsDialer adds TLS below HTTP. .NET's own handler cannot use Ed25519 keys.
         _channel = GrpcChannel.ForAddress(
             new UriBuilder("http", target.Host.Trim('[', ']'), target.Port).Uri,
             new GrpcChannelOptions

@@ -121,7 +121,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
         }
     }
 
-    /// <summary>Saves the fingerprint of the machine that answered.</summary>
+    /// <summary>Checks the server's certificate and records its fingerprint, whether or not the certificate is trusted.</summary>
     private sealed class Observed(TlsDialer dialer) : IPeerTrust
     {
         public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)

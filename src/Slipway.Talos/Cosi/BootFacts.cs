@@ -21,7 +21,8 @@ public sealed class BootFacts(TalosConnection connection)
     private const string ModulesName = "modules.dep";
 
     /// <summary>
-    /// The enum's zero value, which Talos omits from the resource (pkg/machinery/resources/runtime/unattended_install_status.go).
+    /// The first install phase. It is the enum's zero value, so Talos omits it from the resource
+    /// (pkg/machinery/resources/runtime/unattended_install_status.go).
     /// </summary>
     private const string FirstPhase = "pending";
 

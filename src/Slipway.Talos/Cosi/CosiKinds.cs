@@ -22,7 +22,7 @@ public static class CosiKinds
     public static CosiKind UnattendedInstallStatus { get; } =
         new("runtime", "UnattendedInstallStatuses.runtime.talos.dev", "unattended-install");
 
-    /// <summary>META's key for the network. Readable in maintenance mode too.</summary>
+    /// <summary>The META key 0x0a, which holds the network configuration. It is also readable in maintenance mode.</summary>
     internal static CosiKind NetworkKey { get; } = new("runtime", "MetaKeys.runtime.talos.dev", "0x0a");
 
     public static CosiKind ExtensionStatus { get; } = new("runtime", "ExtensionStatuses.runtime.talos.dev");
@@ -60,7 +60,7 @@ public static class CosiKinds
     /// <summary>Disks and partitions as the kernel knows them.</summary>
     internal static CosiKind BlockDevice { get; } = new("runtime", "BlockDevices.block.talos.dev");
 
-    /// <summary>Talos' own volumes and the user's, with the partition of each that has one.</summary>
+    /// <summary>The status of system and user volumes, including the partition of each volume that has one.</summary>
     public static CosiKind VolumeStatus { get; } = new("runtime", "VolumeStatuses.block.talos.dev");
 
     /// <summary>The mounted volumes, by volume id. Since Talos 1.10.</summary>
@@ -79,7 +79,7 @@ public static class CosiKinds
 
     public static CosiKind AddressSpec { get; } = new("network", "AddressSpecs.net.talos.dev");
 
-    /// <summary>This namespace has one resource for each source, before Talos merges them.</summary>
+    /// <summary>The configured DNS or NTP servers. This namespace has one resource for each source, before Talos merges them.</summary>
     internal static CosiKind ResolverSpec { get; } = new("network-config", "ResolverSpecs.net.talos.dev");
 
     /// <inheritdoc cref="ResolverSpec"/>

@@ -47,7 +47,9 @@ public sealed class CosiResource
     /// <exception cref="SlipwayException">Unknown: the node sent invalid YAML.</exception>
     public string? Text(params ReadOnlySpan<string> path) => (At(path) as YamlScalarNode)?.Value is { Length: > 0 } value ? value : null;
 
-    /// <summary>False where the field is absent: Talos leaves out most fields that are false (Go's omitempty).</summary>
+    /// <summary>
+    /// Returns the boolean at a path of keys, or false if it is absent. Talos omits most fields that are false (Go's omitempty).
+    /// </summary>
     public bool Flag(params ReadOnlySpan<string> path) => bool.TryParse(Text(path), out var value) && value;
 
     public long? Number(params ReadOnlySpan<string> path) =>

@@ -17,7 +17,8 @@ internal static class FirmwareArguments
 
     /// <summary>
     /// Infers the firmware's arguments without the SMBIOS table, provided that they start with a console= argument. An image's console=
-    /// arguments are adjacent (siderolabs/go-procfs), so any later one and everything after it were appended.
+    /// arguments are adjacent (siderolabs/go-procfs). A separate, later console= argument therefore marks the start of the firmware's
+    /// arguments.
     /// </summary>
     public static IReadOnlyList<string> InferFromOrder(string cmdline)
     {

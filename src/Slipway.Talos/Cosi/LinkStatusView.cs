@@ -12,7 +12,7 @@ public sealed record LinkStatusView
 
     public string? PermanentMac { get; init; }
 
-    /// <summary><c>0000:81:00.0</c>; null for links without a bus address.</summary>
+    /// <summary>The bus address, such as <c>0000:81:00.0</c>; null if the link has none.</summary>
     public string? BusPath { get; init; }
 
     /// <summary>True for physical Ethernet links.</summary>
@@ -27,7 +27,7 @@ public sealed record LinkStatusView
     /// <summary>The link speed in Mbit/s; 0 if unknown.</summary>
     public required int SpeedMbit { get; init; }
 
-    /// <summary><c>vlan</c>, <c>bond</c> …; empty for physical links.</summary>
+    /// <summary>The link kind, such as <c>vlan</c> or <c>bond</c>; empty for physical links.</summary>
     public required string Kind { get; init; }
 
     public required int Index { get; init; }

@@ -7,8 +7,8 @@ using YamlDotNet.Core;
 namespace Slipway.Talos.Cosi;
 
 /// <summary>
-/// The machine config inside its resource. Field 1 of the binary spec is the text as it was submitted, comments included; the
-/// YAML spec is a scalar that holds YAML, or in old versions the YAML itself.
+/// Extracts the machine config from its resource. Field 1 of the protobuf spec is the text as it was submitted, including comments. The
+/// YAML spec is a string that contains the config, or in old Talos versions the config itself.
 /// </summary>
 public static class MachineConfigView
 {

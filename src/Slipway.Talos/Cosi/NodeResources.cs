@@ -6,7 +6,9 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Talos.Cosi;
 
-/// <summary>Typed access to a node's resources. Unsupported ones are null.</summary>
+/// <summary>
+/// Typed access to a node's resources. A resource that the node does not support is returned as null or as an empty list.
+/// </summary>
 /// <example>
 /// With a connection from <see cref="Connections.TalosChannelFactory"/>:
 /// <code>
@@ -109,7 +111,7 @@ public sealed class NodeResources(ResourceState state)
             : Sum("threadCount");
         return (threads > 0 ? threads : null, Sum("coreEnabled") ?? Sum("coreCount"));
 
-        // Talos reads only the one-byte counts of SMBIOS, where 255 means "more" (adapters/hardware/processor.go).
+        // Talos reads only the one-byte counts of SMBIOS, where 255 means 255 or more (adapters/hardware/processor.go).
         bool IsCapped(string field) => sockets.Any(socket => socket.Number(field) == byte.MaxValue);
 
         int? Sum(string field) =>

@@ -31,7 +31,7 @@ public static class CertificatePem
         new(FailureReason.BadInput, $"cannot read the certificate of {what}") { Expected = "PEM of an X.509 certificate", Found = found };
 }
 
-/// <summary>Reads and writes PEM text (RFC 7468) with any label, because libraries do not know Talos' own.</summary>
+/// <summary>Reads and writes PEM text (RFC 7468) with any label, because libraries do not support Talos' custom labels.</summary>
 public static class PemText
 {
     public const string CertificateLabel = "CERTIFICATE";

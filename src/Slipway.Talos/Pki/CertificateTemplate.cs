@@ -21,7 +21,7 @@ internal sealed record CertificateTemplate
 
     public X509KeyUsageFlags KeyUsage { get; init; } = X509KeyUsageFlags.DigitalSignature;
 
-    /// <summary>Talos accepts only clients whose list is exactly clientAuth.</summary>
+    /// <summary>The extended key usages. Talos accepts a client certificate only if its sole usage is clientAuth.</summary>
     public required IReadOnlyList<ExtendedUsage> ExtendedUsages { get; init; }
 
     public X509Extension? AlternativeNames { get; init; }

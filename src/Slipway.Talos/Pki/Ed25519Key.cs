@@ -20,10 +20,10 @@ internal sealed class Ed25519Key(Ed25519PrivateKeyParameters key) : PrivateKey
     public override PublicKey PublicKey { get; } =
         PublicKey.CreateFromSubjectPublicKeyInfo([.. PublicPrefix, .. key.GeneratePublicKey().GetEncoded()], out _);
 
-    /// <summary>For BouncyCastle's TLS.</summary>
+    /// <summary>The key in the form that BouncyCastle's TLS needs.</summary>
     public Ed25519PrivateKeyParameters Parameters => key;
 
-    // Ignored: Ed25519 has its own hash, but the builder requires a name.
+    // This value is ignored because Ed25519 has a fixed hash, but .NET's certificate builder requires one.
     public override HashAlgorithmName Hash => HashAlgorithmName.SHA512;
 
     public override X509SignatureGenerator SignatureGenerator => new Ed25519SignatureGenerator(key, PublicKey);

@@ -77,7 +77,7 @@ public static class SecretsFactory
 
     private static string Characters(RandomNumberGenerator random, int count)
     {
-        // Skip bytes from 252 on, so that all 36 characters are equally likely.
+        // 252 is the largest multiple of 36 that fits in a byte. Skip bytes from 252 on, so that all 36 characters are equally likely.
         Span<byte> one = stackalloc byte[1];
         Span<char> text = stackalloc char[count];
         for (var i = 0; i < count; )
@@ -101,7 +101,10 @@ public sealed record SecretsOptions
     /// <summary>Options for secrets that no real machine uses. They avoid the slow generation of an RSA key.</summary>
     public static SecretsOptions ThrowAway { get; } = new() { ServiceAccountKey = KeyAlgorithm.EcdsaP256 };
 
-    /// <summary>EcdsaP256 gives certificates that every TLS library can use; needs Talos 1.11 or later on workers.</summary>
+    /// <summary>
+    /// The key type of the Talos CA. EcdsaP256 gives certificates that every TLS library can use, but requires Talos 1.11 or later on
+    /// workers.
+    /// </summary>
     public KeyAlgorithm TalosCa { get; init; } = KeyAlgorithm.Ed25519;
 
     /// <summary>

@@ -18,10 +18,10 @@ public sealed record TalosContext
     /// <summary>PEM of the client certificate and its key, usually Ed25519; null for other authentication methods.</summary>
     public PemPair? Client { get; init; }
 
-    /// <summary>Omni: the cluster's name there.</summary>
+    /// <summary>The cluster's name in Sidero Omni.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>Omni: the user's identity.</summary>
+    /// <summary>The user's identity in Sidero Omni.</summary>
     public string? SideroIdentity { get; init; }
 
     public string? BasicUser { get; init; }

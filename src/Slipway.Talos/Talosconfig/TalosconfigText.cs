@@ -19,8 +19,8 @@ public static class TalosconfigText
         var config = roots.Count > 0 ? new Reading(file, findings).Config(roots[0]) : new TalosClientConfig();
         if (roots.Count > 0)
         {
-            // Names and passwords may contain any character, so report look-alikes on their lines only if they could explain another
-            // finding.
+            // Names and passwords may contain any character. On their lines, report look-alike Unicode characters only if there is another
+            // finding that they could explain.
             var freeTextLines = roots.SelectMany(FreeTextLines).ToHashSet();
             var lookAlikes = FindLookAlikes(file, text, freeTextLines, includeFreeText: findings.Count > 0);
             findings.InsertRange(0, lookAlikes);
@@ -34,7 +34,10 @@ public static class TalosconfigText
         return config;
     }
 
-    /// <summary>Reports look-alike characters as errors. Unknown keys are ignored, so one in a key would silently drop its value.</summary>
+    /// <summary>
+    /// Reports Unicode characters that look like ASCII as errors. Unknown keys are ignored, so such a character in a key would silently
+    /// drop its value.
+    /// </summary>
     private static List<Diagnostic> FindLookAlikes(string file, string text, HashSet<long> freeTextLines, bool includeFreeText) =>
         TypedText
             .FindOddCharacters(file, text)
@@ -160,7 +163,7 @@ public static class TalosconfigText
             }
             catch (FormatException)
             {
-                // Reported below, like base64 of other content.
+                // Invalid base64 is reported below, with the same error as content that is not PEM.
             }
 
             Bad(Child(mapping, key)!, $"{path}.{key}", "not base64 of PEM text", "the value written by talosctl");

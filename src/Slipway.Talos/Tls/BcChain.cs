@@ -35,7 +35,7 @@ internal static class BcChain
             }
 
             ValidateWithRoot(path, now.UtcDateTime);
-            // RFC 5280 leaves the extended key usage to the application.
+            // Check the extended key usage here, because RFC 5280's path validation does not.
             return usage is null || path.All(one => Allows(one, usage)) ? null : X509ChainStatusFlags.NotValidForUsage;
         }
         catch (Exception error) when (error is GeneralSecurityException or IOException or ArgumentException or InvalidOperationException)
@@ -75,8 +75,8 @@ internal static class BcChain
     }
 
     /// <summary>
-    /// Returns false if the certificate that names this root as its issuer has a different authority key identifier. OpenSSL also skips
-    /// such roots.
+    /// Returns false if a certificate names this root as its issuer, but its authority key identifier differs from the root's subject key
+    /// identifier. OpenSSL also skips such roots.
     /// </summary>
     private static bool HasWantedKeyId(BcCertificate root, BcCertificate[] sent)
     {

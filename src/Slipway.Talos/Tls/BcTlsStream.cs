@@ -112,7 +112,7 @@ public sealed partial class BcTlsStream : ConnectionStream
 
     protected override void Dispose(bool disposing)
     {
-        // Without close_notify, which would block; HTTP/2 has already sent GOAWAY.
+        // Do not send close_notify, because that would block. HTTP/2 has already sent GOAWAY.
         if (disposing)
         {
             _inner.Dispose();

@@ -9,7 +9,9 @@ public enum AttachPlace
     /// <summary>Native XDP in the driver, before a socket buffer is allocated.</summary>
     Driver,
 
-    /// <summary>Chained in front of another application's XDP program, inside that application's link.</summary>
+    /// <summary>
+    /// Chained in front of another application's XDP program, inside that application's bpf_link (<c>SlotPolicy.Follow</c>).
+    /// </summary>
     Followed,
 
     /// <summary>The head of the tcx ingress chain, which can be shared with other programs. Costs about 90 ns more per packet.</summary>

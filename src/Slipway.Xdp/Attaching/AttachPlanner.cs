@@ -9,7 +9,7 @@ namespace Slipway.Xdp.Attaching;
 /// </summary>
 public static class AttachPlanner
 {
-    /// <param name="owner">The slot's current owner.</param>
+    /// <param name="owner">The current owner of the interface's single XDP slot.</param>
     /// <param name="before">The last other application seen in the slot; null if there was none.</param>
     public static IReadOnlyList<AttachAttempt> Plan(SlotPolicy policy, Nic nic, SlotOwner owner, SlotOwner? before = null)
     {

@@ -14,7 +14,7 @@ public sealed class AttachedInterface : IDisposable
 {
     private const int MaxRaceRetries = 5;
 
-    /// <summary>Up to this MTU a frame with all its headers fits into a page, beside the 576 bytes that XDP needs.</summary>
+    /// <summary>The largest MTU at which a frame, its headers and the 576 bytes that XDP reserves fit into one page.</summary>
     private const int OnePageMtu = 3486;
 
     private readonly NodeFilter _node;
@@ -93,7 +93,8 @@ public sealed class AttachedInterface : IDisposable
     }
 
     /// <summary>
-    /// Returns true if a followed slot still holds the program from the last check. Cheap enough to call every few milliseconds.
+    /// Returns true if the XDP slot still holds the program that it held after the last attach. Cheap enough to call every few milliseconds
+    /// in follow mode.
     /// </summary>
     /// <param name="program">The id of the program in the slot now, 0 for none.</param>
     public bool IsSettled(uint program) => _settled is { } settled && settled.Program == program;
@@ -256,7 +257,8 @@ public sealed class AttachedInterface : IDisposable
             return false;
         }
 
-        // An unpinned link ends with the process, so a kill before this line changes nothing.
+        // Pin the link last. An unpinned link is detached when the process exits, so an agent killed before this line leaves no new link
+        // behind.
         _pins.Keep(link, attempt.Place);
         steps.Add($"{attempt.Name}: attached{(attempt.Why.Length > 0 ? $" ({attempt.Why})" : "")}");
         return true;

@@ -4,7 +4,10 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>The pinned objects of one interface: the XDP link, the tcx link, and the maps for following a slot's owner.</summary>
+/// <summary>
+/// The pinned objects of one interface: the XDP link, the tcx link, and the maps that chain the filter to another application's XDP
+/// program.
+/// </summary>
 internal sealed class NicPins(string path)
 {
     private const string XdpPin = "xdp";

@@ -108,7 +108,9 @@ public sealed class NodeFilter : IDisposable
     public void ReleaseOthers(IReadOnlyList<Nic> present) => _pins.Release([.. _nics.Select(nic => nic.PinPath)], present);
 
     /// <summary>Detaches the filter from all interfaces and deletes its tables.</summary>
-    /// <exception cref="XdpException">The owner of a followed slot changed its link during every attempt.</exception>
+    /// <exception cref="XdpException">
+    /// The filter is chained into another application's link, and that link changed during every attempt to remove the filter.
+    /// </exception>
     public void Detach()
     {
         _pins.ReleaseAll();

@@ -99,7 +99,9 @@ internal sealed class NodePins : IDisposable
     /// Detaches the filter from all interfaces. Links are detached by descriptor, so this works in every network namespace. Returns true if
     /// anything was attached.
     /// </summary>
-    /// <exception cref="XdpException">The owner of a followed slot changed its link during every attempt.</exception>
+    /// <exception cref="XdpException">
+    /// The filter is chained into another application's link, and that link changed during every attempt to remove the filter.
+    /// </exception>
     public bool ReleaseAll()
     {
         var released = false;

@@ -1,6 +1,8 @@
 namespace Slipway.Xdp.Chaining;
 
-/// <summary>The outcome of checking a followed slot.</summary>
+/// <summary>
+/// The outcome of checking an XDP slot in follow mode, in which the filter is chained in front of the slot owner's program.
+/// </summary>
 public enum FollowOutcome
 {
     /// <summary>The slot is empty. It stays free for its future owner, and the filter uses the tcx chain meanwhile.</summary>
@@ -12,14 +14,14 @@ public enum FollowOutcome
     /// <summary>This check put the filter in front of the owner's program.</summary>
     Joined,
 
-    /// <summary>The owner attached by netlink: there is no link to join.</summary>
+    /// <summary>The slot's owner attached its program by netlink, so there is no bpf_link to insert the filter into.</summary>
     NoLink,
 
     /// <summary>No variant of the filter fits the owner's program; nothing was changed.</summary>
     Unfit,
 
     /// <summary>
-    /// Another Slipway filter is in the slot. This filter does not join, because the two would keep displacing each other.
+    /// Another Slipway filter is in the slot. This filter is not inserted, because the two would keep displacing each other.
     /// </summary>
     Contested,
 

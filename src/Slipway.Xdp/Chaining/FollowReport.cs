@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Chaining;
 
-/// <summary>The result of checking a followed slot.</summary>
+/// <summary>The result of checking an XDP slot in follow mode, with the program of the slot's owner.</summary>
 /// <param name="Outcome">The state found and the action taken.</param>
 /// <param name="Program">The name of the owner's program, cut to 15 characters; empty where there is none.</param>
 /// <param name="ProgramId">The id of the owner's program; 0 if there is none.</param>

@@ -144,7 +144,9 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         return CreateReport(FollowOutcome.Unfit, owner);
     }
 
-    /// <summary>Loaded variants come first, since owners rarely change; the rest are loaded on demand.</summary>
+    /// <summary>
+    /// Lists the variants to try. Loaded variants come first, because the slot's owner rarely changes. The others are loaded on demand.
+    /// </summary>
     private IEnumerable<Candidate> Candidates(string owner)
     {
         foreach (var candidate in _loaded.ToList())

@@ -6,8 +6,8 @@ namespace Slipway.Xdp.Chaining;
 
 /// <summary>
 /// Pins the prog_array maps that hold the slot owner's program. The kernel empties an unpinned prog_array when its last descriptor closes,
-/// so the filter would skip the owner's program once the agent exits. Each pin is named after its map id, so the program in the link
-/// identifies the active pin even after an agent was killed.
+/// so without a pin the filter would skip the owner's program once the agent exits. Each pin is named after its map id, so a new agent can
+/// find the active pin from the maps of the attached program.
 /// </summary>
 internal sealed class NextPins(string folder)
 {

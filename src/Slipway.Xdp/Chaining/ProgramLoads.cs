@@ -6,8 +6,8 @@ namespace Slipway.Xdp.Chaining;
 
 /// <summary>
 /// Detects when a BPF program is loaded or unloaded (PERF_RECORD_BPF_EVENT in linux/perf_event.h, since Linux 5.1). The kernel does not
-/// report link updates, but a slot's owner loads a program before each update. The event's content is ignored: the caller checks all
-/// followed slots after any event.
+/// report link updates, but the owner of an XDP slot loads a program before each update. The event's content is ignored: after any event,
+/// the caller checks every interface that is in follow mode.
 /// </summary>
 /// <remarks>
 /// Uses one descriptor and two pages per CPU, and no CPU time between events. Events on CPUs that come online later are missed.

@@ -12,7 +12,10 @@ internal static unsafe partial class Bpf
     /// <summary>BPF_F_BEFORE: without a relative program, attaches before all others (mprog).</summary>
     private const uint Before = 8;
 
-    /// <summary>Attaches by a link that ends with its last descriptor or pin. <paramref name="mode"/> holds XDP_FLAGS_*.</summary>
+    /// <summary>
+    /// Attaches an XDP program through a bpf_link, which stays attached until its last descriptor or pin is gone. <paramref name="mode"/>
+    /// holds XDP_FLAGS_*.
+    /// </summary>
     public static int TryLinkXdp(FileDescriptor program, uint nic, uint mode, out FileDescriptor? link) =>
         TryLink(program, nic, BpfAttachType.Xdp, mode, out link);
 

@@ -56,7 +56,8 @@ internal static unsafe partial class Bpf
     }
 
     /// <summary>
-    /// Gets the key after <paramref name="key"/>, or the first key if that one is empty or missing. Returns ENOENT at the end.
+    /// Gets the key after <paramref name="key"/>, or the first key if <paramref name="key"/> is empty or not in the map. Returns ENOENT at
+    /// the end.
     /// </summary>
     public static int TryNextKey(FileDescriptor map, ReadOnlySpan<byte> key, Span<byte> next)
     {

@@ -100,7 +100,9 @@ internal static unsafe partial class Bpf
         }
     }
 
-    /// <summary>Programs of a tcx chain in the order in which they run, with the link of each (0 where none is).</summary>
+    /// <summary>
+    /// Lists the programs of the tcx ingress chain in the order in which they run, each with its link id, or 0 if it has no link.
+    /// </summary>
     public static IReadOnlyList<(uint Program, uint Link)> QueryTcx(uint nic)
     {
         const int most = 64;

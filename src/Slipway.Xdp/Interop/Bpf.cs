@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Interop;
 /// <summary>Wraps bpf(2), with one method per command. Methods named Try* return the errno; all others throw.</summary>
 internal static unsafe partial class Bpf
 {
-    // linux/unistd.h of the two architectures that Talos runs on.
+    // The system call number of bpf(2), from linux/unistd.h, on the two architectures that Talos runs on.
     private static readonly nint s_callNumber = RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => 321,
@@ -25,7 +25,7 @@ internal static unsafe partial class Bpf
         }
     }
 
-    /// <summary>Opens what is pinned at <paramref name="path"/>, or null where nothing is.</summary>
+    /// <summary>Opens the object pinned at <paramref name="path"/>, or returns null if there is none.</summary>
     public static FileDescriptor? OpenPin(string path)
     {
         fixed (byte* name = Utf8(path))

@@ -5,7 +5,7 @@ public static unsafe class KernelTicks
 {
     private const int CoarseMonotonic = 6; // CLOCK_MONOTONIC_COARSE: advances once a tick
 
-    /// <summary>HZ: 250 on Talos and Debian.</summary>
+    /// <summary>The number of ticks per second (the kernel's HZ), which is 250 on Talos and Debian.</summary>
     public static int PerSecond { get; } = Measure();
 
     private static int Measure()

@@ -3,8 +3,10 @@ namespace Slipway.Xdp.Layout;
 /// <summary>
 /// slw_config.peers: the location and size of the active peer table. It is a single word, so that tables are swapped atomically.
 /// </summary>
-/// <param name="Bank">The active bank, 0 or 1. It is part of the keys in the overflow, prefix and hint maps.</param>
-/// <param name="SetsLog2">The base-2 logarithm of the number of sets.</param>
+/// <param name="Bank">
+/// Which of the two copies (banks) of the peer table is active, 0 or 1. The bank is part of the keys in the overflow, prefix and hint maps.
+/// </param>
+/// <param name="SetsLog2">The base-2 logarithm of the number of sets. A set is a hash bucket with 8 peer slots.</param>
 /// <param name="First">The table's first set in slw_peers.</param>
 internal readonly record struct PeersWord(int Bank, int SetsLog2, uint First)
 {

@@ -6,7 +6,9 @@ public static class LimitTable
     /// <summary>A default limit is this many times the protocol's rate.</summary>
     public const int Headroom = 2;
 
-    /// <summary>The newcomer burst that admits a whole Solana cluster at once, as needed when a validator starts.</summary>
+    /// <summary>
+    /// The burst for senders that have not been seen before. It admits a whole Solana cluster at once, as needed when a validator starts.
+    /// </summary>
     internal const int ClusterBurst = Headroom * ProtocolRates.ClusterNodes;
 
     /// <summary>The roles that have limits.</summary>
@@ -26,7 +28,8 @@ public static class LimitTable
     /// <summary>Lists the limits by role, group and scope.</summary>
     /// <param name="overrides">Limits that replace the defaults. An override with a role takes precedence over one without.</param>
     /// <param name="rolesWithPorts">
-    /// The roles whose ports are known. The traffic of the other roles arrives on Guarded ports, whose limits must include it.
+    /// The roles whose ports are known. The traffic of the other roles arrives on ports with the catch-all role Guarded, whose limits must
+    /// include it.
     /// </param>
     public static IReadOnlyList<LimitEntry> Create(IReadOnlyList<LimitOverride> overrides, IEnumerable<PortRole> rolesWithPorts)
     {

@@ -7,25 +7,30 @@ namespace Slipway.Xdp.Limits;
 /// is exhausted.
 /// </summary>
 /// <param name="Shared">
-/// The total reserve. Staked peers share it by stake. Other gossip nodes share it equally, and so do the spec's networks.
+/// The total reserve. Staked peers share it in proportion to their stake. Unstaked gossip nodes get equal shares, and so do the networks
+/// listed in the spec.
 /// </param>
 /// <param name="Least">The minimum reserve of a staked peer whose share would be smaller.</param>
 internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, int? Least)
 {
     /// <summary>
-    /// How many of the largest staked peers get a reserve, which bounds the total. This is twice Agave's 2,000 validators.
+    /// The maximum number of staked peers that get a reserve, largest stake first, which bounds the sum of all reserves. This is twice the
+    /// 2,000 validators that Agave assumes.
     /// </summary>
     public const int Stakeholders = 4000;
 
-    /// <summary>A little more than Alpenglow's VOTOR_RATE_LIMIT_PPS of 50, the highest rate of votes on one port.</summary>
+    /// <summary>
+    /// One validator's vote rate, in packets per second. It is a little above Alpenglow's VOTOR_RATE_LIMIT_PPS of 50, the highest vote rate
+    /// on one port.
+    /// </summary>
     public const int Votes = 64;
 
     /// <summary>The total vote rate: 2,000 validators times MAX_VOTES_PER_SECOND, which is 20.</summary>
     private const int AllVotes = 40_000;
 
     /// <summary>
-    /// Returns the reserves for a pool: a fifth of its rate, or up to half if a fifth cannot carry all votes. Returns null for unknown
-    /// senders or an unlimited pool.
+    /// Returns the reserves for a group's shared rate limit. They are a fifth of its rate; if that is less than the total vote rate, they
+    /// are raised to the vote rate, but to at most half of the limit. Returns null for unknown senders or if there is no limit.
     /// </summary>
     public static PeerReserves? Beside(LimitEntry pool) =>
         pool is { Group: not PeerGroup.Unknown, Scope: LimitScope.Total, Limit.PacketsPerSecond: var rate }

@@ -6,7 +6,10 @@ namespace Slipway.Xdp.Limits;
 /// <param name="Basis">The Agave constants behind the rate, and their source file.</param>
 internal sealed record ProtocolRate(int PerSecond, int Burst, string Basis);
 
-/// <summary>The rates on the ports of one role. Peers are the senders in the stake table, with stake or without, and named feeds.</summary>
+/// <summary>
+/// The rates on the ports of one role, for one sender and for a whole group. "Stranger" means an unknown sender. Peers are the senders in
+/// the stake table, staked or not, and the networks listed in <c>xdp.known</c>.
+/// </summary>
 internal sealed record RoleRates(
     ProtocolRate Stranger,
     ProtocolRate Strangers,

@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Limits;
 /// <summary>The protocol's rates, derived from the constants of Agave 4.2.1. All default rate limits are based on them.</summary>
 internal static class ProtocolRates
 {
-    /// <summary>CRDS_UNIQUE_PUBKEY_CAPACITY (gossip/src/cluster_info.rs).</summary>
+    /// <summary>The maximum number of nodes in gossip: Agave's CRDS_UNIQUE_PUBKEY_CAPACITY (gossip/src/cluster_info.rs).</summary>
     public const int ClusterNodes = 8192;
 
     /// <summary>
@@ -13,8 +13,8 @@ internal static class ProtocolRates
         RepairAnswerBytes = 1236;
 
     /// <summary>
-    /// Peers take tokens in batches, and thousands may start a batch in the same slot. The limit's burst must therefore hold SLW_BATCH
-    /// times SLW_BATCH_PEERS.
+    /// The burst of the peers' shared rate limits, before the headroom factor is applied. Peers take tokens in batches of 32 (SLW_BATCH),
+    /// and 4,096 peers (SLW_BATCH_PEERS) may each start a batch in the same Solana slot.
     /// </summary>
     private const int PeersBurst = 32 * 4096 / LimitTable.Headroom;
 

@@ -46,7 +46,7 @@ public sealed class FilterObject
         XdpException? refusal = null;
         // Probe for the helper first, because the verifier can take five times as long to reject the full program as to accept it.
         _missing ??= Bpf.RefusesXdpCall(AdjustMeta) ? OptionalFeatures.Metadata : OptionalFeatures.None;
-        // Start with the features that were unavailable in the previous load, because that applies to all variants.
+        // Try first without the features that the previous load had to disable, because the kernel rejects them in every variant.
         foreach (var without in s_attempts.Prepend(_missing.Value).Select(attempt => attempt | request.Without).Distinct())
         {
             try

@@ -11,7 +11,10 @@ public sealed record FilterSizes
 {
     public static FilterSizes Default { get; } = new();
 
-    /// <summary>Sets of 8 peers in each of the two peer tables: a power of two from 16 to 65536; 64 bytes each.</summary>
+    /// <summary>
+    /// The number of sets in each of the two copies of the peer table. A set is a hash bucket of 64 bytes that holds 8 peers. Must be a
+    /// power of two from 16 to 65536.
+    /// </summary>
     public int PeerSets { get; init; } = 1 << 15;
 
     /// <summary>The capacity, in each of the two tables, for peers whose set is full.</summary>

@@ -15,7 +15,7 @@ internal static class ProgramNames
 
     public static string ForVariant(ProgramVariant variant) => variant == ProgramVariant.Tcx ? "slw_tcx" : "slw_xdp_" + Suffix(variant);
 
-    /// <summary>The prog_array that holds the followed owner's program.</summary>
+    /// <summary>Returns the name of the prog_array that holds the program to run after the filter, which is the XDP slot owner's.</summary>
     public static string NextMap(ProgramVariant variant) => "slw_next_" + Suffix(variant);
 
     /// <summary>The cpumap that takes quarantined packets.</summary>

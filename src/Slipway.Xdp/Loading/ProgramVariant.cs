@@ -6,10 +6,10 @@ namespace Slipway.Xdp.Loading;
 /// </summary>
 public enum ProgramVariant
 {
-    /// <summary>XDP for frames in several buffers; loaded with expected attach type 37.</summary>
+    /// <summary>XDP with multi-buffer (frags) support, loaded with the expected attach type BPF_XDP (37).</summary>
     Frags,
 
-    /// <summary>XDP for frames in one buffer; loaded with expected attach type 37.</summary>
+    /// <summary>XDP for single-buffer frames, loaded with the expected attach type BPF_XDP (37).</summary>
     Plain,
 
     /// <summary>Like <see cref="Frags"/> but without an expected attach type, for chaining in front of programs that have none.</summary>

@@ -135,12 +135,15 @@ public sealed class XdpFilter : IDisposable
 
     public void SetPorts(PortRoles roles) => _ports.Replace(roles);
 
-    /// <summary>Passes all packets of these pools even in enforce mode, except those from banned senders.</summary>
+    /// <summary>
+    /// Exempts these pools from drops even in enforce mode, except for packets from banned senders. A pool is the rate limit that one group
+    /// of senders shares on one role's ports.
+    /// </summary>
     internal void SparePools(IEnumerable<PoolId> pools) => _config.SetSpared(pools);
 
     /// <summary>
-    /// Multiplies the rates of these pools by their shares, and gives all other pools the rate of the policy. A pool that shrinks below
-    /// that rate also loses its unused burst, which would keep the node overloaded.
+    /// Multiplies the rate of each given pool (shared rate limit) by its factor, and resets all other pools to the policy's rate. A pool
+    /// that shrinks below the policy's rate also loses its unused burst, which would otherwise keep the node overloaded.
     /// </summary>
     internal void ScalePools(IReadOnlyDictionary<PoolId, double> shares)
     {
@@ -151,7 +154,8 @@ public sealed class XdpFilter : IDisposable
             var previous = _config.ReplaceTotal(pool, limits.Total with { Drain = drain });
             if (drain < Math.Min(previous.Drain, limits.Total.Drain))
             {
-                // With a soft limit, the second half of the burst belongs to the senders within that limit.
+                // If the per-source limit is soft, use up only half of the burst. The other half is reserved for senders that stay within
+                // their per-source limit.
                 _pools.RaiseDebt(pool, limits.IsSourceSoft ? limits.Total.Burst / 2 : limits.Total.Burst);
             }
         }
@@ -204,7 +208,8 @@ public sealed class XdpFilter : IDisposable
     }
 
     /// <summary>
-    /// Loads a program for one interface whose slot is followed. It shares the tables, but has its own next-program and quarantine maps.
+    /// Loads a program to chain in front of another application's XDP program on one interface. It shares the tables, but has its own
+    /// next-program and quarantine maps.
     /// </summary>
     internal LoadedFilter LoadBeside(ProgramVariant variant)
     {

@@ -12,7 +12,7 @@ public readonly record struct BucketLimit(uint Drain, uint Burst)
     /// <summary>No limit.</summary>
     public static BucketLimit None => default;
 
-    /// <summary>The word that the program reads.</summary>
+    /// <summary>The limit as the 64-bit word that the program reads: the burst in the high half, and the drain in the low half.</summary>
     internal ulong Packed => (ulong)Burst << 32 | Drain;
 
     /// <summary>

@@ -99,7 +99,7 @@ internal sealed unsafe class ConfigMap : IDisposable
 
     /// <summary>Replaces the policy atomically.</summary>
     /// <param name="wait">
-    /// True to wait a few milliseconds until no packet reads the old bank, so that the next call can overwrite it.
+    /// True to wait a few milliseconds until no packet reads the old copy (bank) of the policy, so that the next call can overwrite it.
     /// </param>
     public void SetPolicy(FilterPolicy policy, bool wait)
     {
@@ -116,7 +116,10 @@ internal sealed unsafe class ConfigMap : IDisposable
     public void SetSpared(IEnumerable<PoolId> pools) =>
         Volatile.Write(ref Layout->Spared, pools.Aggregate(0UL, (bits, pool) => bits | 1UL << pool.Index));
 
-    /// <summary>Changes one pool of the active policy. A limit is a single word, so this needs no second bank.</summary>
+    /// <summary>
+    /// Changes one shared rate limit of the active policy in place. A limit is a single word, so the write is atomic without swapping the
+    /// policy.
+    /// </summary>
     /// <returns>The previous limit.</returns>
     public BucketLimit ReplaceTotal(PoolId pool, BucketLimit total)
     {
@@ -132,6 +135,9 @@ internal sealed unsafe class ConfigMap : IDisposable
 
     public void Dispose() => _memory.Dispose();
 
-    /// <summary>Returns the shift that limits the credits of all CPUs together to an eighth of a burst.</summary>
+    /// <summary>
+    /// Returns the right shift that turns a burst into one CPU's maximum prepaid tokens (credit). All CPUs together then hold at most an
+    /// eighth of the burst.
+    /// </summary>
     internal static int CreditShift(int cpus) => 3 + BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)cpus));
 }

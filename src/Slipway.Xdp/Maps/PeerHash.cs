@@ -5,27 +5,30 @@ namespace Slipway.Xdp.Maps;
 
 /// <summary>
 /// The program's hash of a source address (bpf/README.md, "The hash"). The salt is random for each boot, so an attacker cannot target a
-/// specific set.
+/// specific set (hash bucket) of the peer table.
 /// </summary>
 internal readonly record struct PeerHash(ulong Salt, ulong Factor)
 {
     private const int Candidates = 32;
 
-    /// <summary>The size of a test block of consecutive addresses, and the number of sets in a table that it half fills.</summary>
+    /// <summary>
+    /// The collision test for a hash factor: the number of consecutive addresses, and the number of sets in a table that they half fill.
+    /// </summary>
     private const uint Neighbours = 4096,
         Sets = 1024;
 
     /// <summary>
-    /// The size of a test block that half fills the default table, that table's sets, and how many addresses may overflow their set.
+    /// The overflow test for a hash factor: the number of consecutive addresses, which half fill the default table; that table's number of
+    /// sets; and how many addresses may overflow their set.
     /// </summary>
     private const uint LargeBlock = 1 << 17,
         LargeSets = 1 << 15,
         MaxOverflow = 256;
 
     /// <summary>
-    /// Generates several random factors and keeps the one that spreads consecutive addresses best. A single multiplication maps them onto a
-    /// lattice, and one random factor in ten clusters them enough to make each packet up to three times as expensive. A second
-    /// multiplication would slow every packet; selecting a factor costs only five bits of the secret.
+    /// Creates a hash with a random salt and the best of 32 random factors. The hash is a single multiplication, because a second one would
+    /// slow every packet. One random factor in ten clusters consecutive addresses enough to make each packet up to three times as
+    /// expensive, so the factor that spreads them best is chosen. That choice costs only five bits of the secret.
     /// </summary>
     public static PeerHash Draw(Func<ulong> random)
     {
@@ -51,7 +54,8 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
     }
 
     /// <summary>
-    /// Counts the consecutive addresses that collide in their first-choice way of the peer table or in their credit slot.
+    /// Counts the collisions of consecutive addresses, both in their first-choice slot of the peer table and in their slot for prepaid
+    /// tokens (credit).
     /// </summary>
     private int CountCollisions()
     {

@@ -47,7 +47,7 @@ internal sealed unsafe class PeerMaps : IDisposable
         var plan = PeerPlan.Create(peers);
         var image = PeerTableImage.Build(plan, _config.Hash, _mostSets, _mostOverflow, _mostPrefixes);
         var bank = _config.Peers.Bank ^ 1;
-        // Clear leftovers of an interrupted or completed replacement from this bank.
+        // The inactive bank may still hold entries from an earlier or interrupted replacement.
         Clear(bank);
         Fill(bank, image);
         _config.Peers = new PeersWord(bank, image.SetsLog2, (uint)(bank * _mostSets));

@@ -4,7 +4,10 @@ using Slipway.Xdp.Reference;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>A peer table as the program reads it, ready to be copied into a bank.</summary>
+/// <summary>
+/// A peer table in the program's memory layout, ready to be copied into a map. It is a set-associative hash table: the hash selects a set
+/// of 8 slots, which are called ways.
+/// </summary>
 internal sealed class PeerTableImage
 {
     public const int Ways = 8;
@@ -105,8 +108,9 @@ internal sealed class PeerTableImage
     }
 
     /// <summary>
-    /// Assigns a reserve to each address or network that has a share, until none is left. Peers with the largest shares go first and take
-    /// the first free index from their hash. A staked peer therefore rarely inherits another's depleted reserve when the peer list changes.
+    /// Assigns a reserve index to each address or network that has a share of the reserves, until no index is left. Peers with the largest
+    /// shares go first, and each takes the first free index at or after its hash. A staked peer therefore rarely inherits the depleted
+    /// reserve of another peer when the peer list changes.
     /// </summary>
     private static Dictionary<(AddressKey, int), int> NumberReserves(PeerPlan plan, PeerHash hash)
     {

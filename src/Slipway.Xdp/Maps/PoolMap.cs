@@ -3,7 +3,7 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>The buckets of the pools: slw_totals.pools of bpf/solana_xdp.h.</summary>
+/// <summary>The token buckets of the shared rate limits, which are called pools (slw_totals.pools in bpf/solana_xdp.h).</summary>
 internal sealed unsafe class PoolMap(FileDescriptor map) : IDisposable
 {
     /// <summary>The size of struct slw_total.</summary>
@@ -13,7 +13,10 @@ internal sealed unsafe class PoolMap(FileDescriptor map) : IDisposable
 
     private readonly MappedMemory _memory = MappedMemory.Map(map, PoolId.All.Count * PoolBytes);
 
-    /// <summary>Raises a pool's debt to at least this value. The program may charge the same bucket at any time.</summary>
+    /// <summary>
+    /// Raises a pool's debt, the used part of its burst, to at least this value. The program may update the same bucket concurrently, so
+    /// the method gives up after <see cref="MaxAttempts"/> failed compare-and-swap attempts.
+    /// </summary>
     public void RaiseDebt(PoolId pool, uint debt)
     {
         ref var bucket = ref *(ulong*)(_memory.Pointer + pool.Index * PoolBytes);

@@ -18,8 +18,8 @@ public sealed record PortRoles
     }
 
     /// <summary>
-    /// Expands the ranges of one protocol. They may come from an untrusted node, so they are clamped and assigned ports are skipped in
-    /// bulk.
+    /// Expands the ranges of one protocol. The ranges may come from an untrusted node, so they are clamped to valid ports, and ports that
+    /// already have a role are skipped with a fast search.
     /// </summary>
     private static Dictionary<ushort, PortRole> Expand(IEnumerable<PortStatus> ranges)
     {

@@ -3,18 +3,23 @@ using Slipway.Xdp.Limits;
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// Rate limit state of one CPU: the program's slw_sources, slw_reserves, .data.totals and its slw_credits. Other CPUs have
-/// credits of their own.
+/// The reference implementation of the rate limit state, as one CPU sees it: the program's slw_sources, slw_reserves and .data.totals, and
+/// that CPU's slw_credits. A bucket's debt is the used part of its burst. Credit is tokens that a CPU has prepaid for a peer. A pool is the
+/// rate limit that a group shares.
 /// </summary>
 public sealed class Buckets
 {
-    /// <summary>SLW_CREDITS of bpf/solana_xdp.h.</summary>
+    /// <summary>The number of slots in which a CPU stores prepaid tokens (SLW_CREDITS in bpf/solana_xdp.h).</summary>
     internal const uint Credits = 16384;
 
-    /// <summary>SLW_RESERVE_NUMBERS.</summary>
+    /// <summary>The maximum number of peers that have a reserve (SLW_RESERVE_NUMBERS).</summary>
     internal const int ReserveNumbers = 8192;
 
-    /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_PORT_BUCKETS and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
+    /// <summary>
+    /// The most packets that a peer prepays at once (SLW_BATCH), the number of batches that a pool's burst must hold (SLW_BATCH_PEERS), the
+    /// per-port buckets of a pool (SLW_PORT_BUCKETS), and the sets in the table of recently seen unknown senders (SLW_HEARD_SETS). See
+    /// bpf/solana_xdp.h.
+    /// </summary>
     private const uint Batch = 32,
         BatchPeers = 4096,
         PortBuckets = 64,
@@ -23,7 +28,7 @@ public sealed class Buckets
     /// <summary>SLW_NEWCOMERS: the newcomers' pool uses the index of the Special group, which has no pool.</summary>
     private const PeerGroup Newcomers = PeerGroup.Special;
 
-    /// <summary>The number of owners that a 16-bit credit slot can distinguish.</summary>
+    /// <summary>The number of peers that a 16-bit credit slot can distinguish, because 5 of its bits hold the packet count.</summary>
     private const uint Owners = 65536 / Batch;
 
     private readonly Dictionary<ulong, Bucket> _sources = [];
@@ -195,11 +200,12 @@ public sealed class Buckets
     }
 
     /// <summary>
-    /// Admits a packet despite an exhausted pool if both its port and all such ports together have little traffic over the limit.
+    /// Admits a packet despite an exhausted pool, so that a flood on one port does not block the role's other ports. The excess traffic
+    /// must be small, both on this port and on all such ports together.
     /// </summary>
     private bool TryQuietPort(PoolId pool, ushort udpPort, Limit total, uint cost, uint tick)
     {
-        // SLW_QUIET_LIMIT
+        // The limit for the excess traffic (SLW_QUIET_LIMIT).
         var limit = new Limit(total.Drain / 4, total.Burst / 16);
         return ChargeAndCheckQuiet(_ports, (pool, udpPort % PortBuckets), limit, cost, tick)
             && ChargeAndCheckQuiet(_quiet, pool, limit, cost, tick);

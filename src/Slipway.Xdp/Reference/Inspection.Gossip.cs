@@ -2,7 +2,7 @@ namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
 {
-    /// <summary>The most that a Solana datagram carries (Agave's PACKET_DATA_SIZE).</summary>
+    /// <summary>The maximum payload of a Solana datagram, in bytes (Agave's PACKET_DATA_SIZE).</summary>
     private const int LongestDatagram = 1232;
 
     private const uint PullRequest = 0,
@@ -13,7 +13,10 @@ internal sealed partial class Inspection
         Pong = 5;
     private const int PingLength = 132;
 
-    /// <summary>Layouts: Agave, gossip/src/protocol.rs; sizes: Firedancer, gossip/fd_gossip_message.h.</summary>
+    /// <summary>
+    /// Checks a gossip message. The layouts are from Agave (gossip/src/protocol.rs), and the sizes from Firedancer
+    /// (gossip/fd_gossip_message.h).
+    /// </summary>
     private Reason? Gossip(int at, int length)
     {
         if (!Is(length is >= 4 and <= LongestDatagram, at, "gossip message", $"{length} bytes", $"4 to {LongestDatagram}"))

@@ -5,7 +5,7 @@ internal sealed partial class Inspection
     private const int ShortestLongHeader = 21,
         ShortestInitial = 1200;
 
-    /// <summary>RFC 9000, sections 14.1 and 17.</summary>
+    /// <summary>Checks a QUIC packet's header (RFC 9000, sections 14.1 and 17).</summary>
     private Reason? Quic(int at, int length)
     {
         if (!Is(length >= 1, at, "QUIC packet", $"{length} bytes", $"at least 1"))

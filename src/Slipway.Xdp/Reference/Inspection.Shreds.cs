@@ -5,7 +5,9 @@ internal sealed partial class Inspection
     private const int ShortestShred = 1200,
         MaxShredsInSlot = 32768;
 
-    /// <summary>Layout: Agave, ledger/src/shred.rs; Firedancer, ballet/shred/fd_shred.h.</summary>
+    /// <summary>
+    /// Checks a shred's size and header. The layout is from Agave (ledger/src/shred.rs) and Firedancer (ballet/shred/fd_shred.h).
+    /// </summary>
     private Reason? Shred(int at, int length)
     {
         if (!Is(length is >= ShortestShred and <= LongestDatagram, at, "shred", $"{length} bytes", $"{ShortestShred} to {LongestDatagram}"))

@@ -4,10 +4,13 @@ namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
 {
-    /// <summary>Talos, the Kubernetes API, etcd, the kubelet and Cilium: blocking them makes the node unmanageable.</summary>
+    /// <summary>
+    /// The TCP ports of Talos, the Kubernetes API, etcd, the kubelet and Cilium. They are never filtered, because blocking them would make
+    /// the node unmanageable.
+    /// </summary>
     private static readonly FrozenSet<int> s_protectedPorts = FrozenSet.Create(50000, 50001, 6443, 2379, 2380, 10250, 4240, 4244);
 
-    /// <summary>VXLAN, Geneve, Cilium's WireGuard and KubeSpan, by which nodes reach each other.</summary>
+    /// <summary>The UDP ports of the tunnels between nodes: VXLAN, Geneve, Cilium's WireGuard and KubeSpan.</summary>
     private static readonly FrozenSet<int> s_tunnelPorts = FrozenSet.Create(8472, 6081, 51871, 51820);
 
     /// <summary>The number of roles that counters and rate limits support.</summary>

@@ -2,7 +2,10 @@ namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
 {
-    /// <summary>A compact-u16 count of signatures of 64 bytes; then at least a header of 3 bytes and a blockhash of 32.</summary>
+    /// <summary>
+    /// Checks a transaction's length. Its layout is a compact-u16 signature count, 64 bytes per signature, then at least a 3-byte header
+    /// and a 32-byte blockhash.
+    /// </summary>
     private Reason? Transaction(int at, int length)
     {
         if (!Is(length is >= 1 and <= LongestDatagram, at, "transaction", $"{length} bytes", $"1 to {LongestDatagram}"))

@@ -5,7 +5,7 @@ namespace Slipway.Xdp.Reference;
 /// <param name="Burst">Bucket capacity.</param>
 public readonly record struct Limit(uint Drain, uint Burst)
 {
-    /// <summary>The unit of buckets.</summary>
+    /// <summary>The cost of one packet in bucket units.</summary>
     public const uint UnitsPerPacket = 4096;
 
     /// <summary>Drain and burst 0: everything passes.</summary>

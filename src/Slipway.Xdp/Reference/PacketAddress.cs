@@ -9,7 +9,7 @@ namespace Slipway.Xdp.Reference;
 /// <param name="IsIpv6">Distinguishes an IPv4 address from the IPv6 address with the same numeric value.</param>
 public readonly record struct PacketAddress(UInt128 Bits, bool IsIpv6)
 {
-    /// <summary>32 or 128.</summary>
+    /// <summary>The address length in bits: 32 or 128.</summary>
     public int Width => IsIpv6 ? 128 : 32;
 
     /// <summary>From an address of either family.</summary>

@@ -5,8 +5,8 @@ namespace Slipway.Xdp.Reference;
 /// <summary>
 /// The hash that assigns sources to buckets. Its parameters are random for each boot, so an attacker cannot target a peer's bucket.
 /// </summary>
-/// <param name="Salt">Any number.</param>
-/// <param name="Factor">An odd number.</param>
+/// <param name="Salt">A secret random value that is mixed into each address.</param>
+/// <param name="Factor">The secret multiplier, which must be odd.</param>
 /// <param name="SourceMask">The number of buckets in each half of the table, which is a power of two, minus one.</param>
 public readonly record struct SourceHash(ulong Salt, ulong Factor, ulong SourceMask)
 {

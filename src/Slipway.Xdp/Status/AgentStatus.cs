@@ -16,7 +16,9 @@ public sealed record AgentStatus
     /// <summary>Version of the agent.</summary>
     public required string Version { get; init; }
 
-    /// <summary>When the file was written. If that was more than <see cref="EverySeconds"/> ago, the agent is no longer running.</summary>
+    /// <summary>
+    /// When the file was written. If that was several intervals of <see cref="EverySeconds"/> ago, the agent is presumably not running.
+    /// </summary>
     public required DateTimeOffset WrittenAt { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
@@ -62,7 +64,10 @@ public sealed record AgentStatus
     [JsonInclude]
     internal IReadOnlyList<FloodStatus> Floods { get; init; } = [];
 
-    /// <summary>The lowest rate to which a flood has resized a peer pool, in percent of the pool's limit. Null in observe mode.</summary>
+    /// <summary>
+    /// The lowest rate among the peers' shared rate limits that a flood has resized, in percent of the configured rate. Null in observe
+    /// mode, or if no limit is resized.
+    /// </summary>
     public int? PoolPercent { get; init; }
 
     /// <summary>

@@ -7,6 +7,6 @@ internal sealed record FloodStatus
 
     public required PeerGroup Group { get; init; }
 
-    /// <summary>The current rate of the group's pool, in percent of its limit.</summary>
+    /// <summary>The current rate of the group's shared rate limit, in percent of the configured rate.</summary>
     public required int PoolPercent { get; init; }
 }

@@ -16,7 +16,10 @@ public sealed record ObservationStatus
     /// <summary>How much each of the program's counters has increased. Unchanged counters are omitted.</summary>
     public IReadOnlyList<CounterStatus> Counters { get; init; } = [];
 
-    /// <summary>What mode guard drops: bans, and packets that were rejected in flooded pools. Null from agents before 0.6.0.</summary>
+    /// <summary>
+    /// The packets that guard mode drops: those from banned senders, and those rejected while their role and sender group were flooded.
+    /// Null from agents before 0.6.0.
+    /// </summary>
     public IReadOnlyList<CounterStatus>? FloodDrops { get; init; }
 
     /// <summary>Sampled packets that were dropped or would have been.</summary>

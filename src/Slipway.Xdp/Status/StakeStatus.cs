@@ -19,7 +19,9 @@ public sealed record StakeStatus
     /// </summary>
     public bool HasNode { get; init; }
 
-    /// <summary>Why stake gives no reliable priority: the table is not fresh, or lacks this node. Otherwise null.</summary>
+    /// <summary>
+    /// Why the stake data cannot reliably prioritize senders: the table is stale or does not contain this node. Null if the data is usable.
+    /// </summary>
     public string? Stale { get; init; }
 
     /// <summary>The cluster's shred version; 0 if the node's own contact info is unknown.</summary>

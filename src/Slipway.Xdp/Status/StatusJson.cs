@@ -78,10 +78,13 @@ public static partial class StatusJson
         }
     }
 
-    /// <summary>The serializer gives null for a missing list, and does not check the items of a list for null.</summary>
+    /// <summary>
+    /// Returns the list without null items, or an empty list for null. The serializer returns null for a missing list, and does not check
+    /// list items for null.
+    /// </summary>
     private static List<T> WithoutNulls<T>(IReadOnlyList<T>? list) => [.. list?.OfType<T>() ?? []];
 
-    /// <summary>Refuses numbers so large that they, or their sums, are infinite: those cannot be written as JSON again.</summary>
+    /// <summary>Rejects numbers so large that they or their sums could be infinite, because infinity cannot be written as JSON.</summary>
     private sealed class FiniteNumbers : JsonConverter<double>
     {
         public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

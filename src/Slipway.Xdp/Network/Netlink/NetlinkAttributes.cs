@@ -6,7 +6,7 @@ namespace Slipway.Xdp.Network.Netlink;
 /// <summary>Iterates over netlink attributes. For nested attributes, create another instance over the value.</summary>
 internal ref struct NetlinkAttributes(ReadOnlySpan<byte> bytes)
 {
-    // The two upper bits say "nested" and "network order".
+    // The two upper bits are flags: NLA_F_NESTED and NLA_F_NET_BYTEORDER.
     private const int TypeMask = 0x3fff;
 
     private ReadOnlySpan<byte> _rest = bytes;

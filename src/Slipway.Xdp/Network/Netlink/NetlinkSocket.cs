@@ -23,7 +23,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     private readonly byte[] _buffer = new byte[64 * 1024];
     private uint _sequence;
 
-    /// <param name="protocol">One of the constants of this type.</param>
+    /// <param name="protocol"><see cref="Route"/> or <see cref="Generic"/>.</param>
     public NetlinkSocket(int protocol)
     {
         _socket = new FileDescriptor(Libc.Socket(Family, RawCloseOnExec, protocol));
