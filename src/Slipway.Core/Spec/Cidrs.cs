@@ -40,7 +40,9 @@ internal static class Cidrs
     /// <summary>True if the ranges together contain every address of <paramref name="inner"/>, even if no single range does.</summary>
     public static bool Cover(IReadOnlyCollection<IPNetwork> ranges, IPNetwork inner) => !Without(inner, ranges).Any();
 
-    /// <summary>Subtracts ranges from a range; returns as few ranges as possible.</summary>
+    /// <summary>
+    /// Subtracts the <paramref name="kept"/> ranges from a range, and returns the remainder as the fewest possible ranges.
+    /// </summary>
     public static IEnumerable<IPNetwork> Without(IPNetwork range, IReadOnlyCollection<IPNetwork> kept)
     {
         if (kept.Any(keep => Contains(keep, range)))

@@ -68,7 +68,7 @@ internal sealed partial record ClientBuild(string Name, string Title)
                 new(8701, 8702), // Repair.
                 new(8900, 8999), // The dynamic range of the Agave inside Frankendancer.
                 new(9001, 9001), // Transactions over UDP.
-                new(9006, 9007), // Responses to its own QUIC connections, and transactions over QUIC.
+                new(9006, 9007), // Responses on QUIC connections that Firedancer opens, and transactions over QUIC.
             ],
             TcpPorts = [new(8001, 8001)], // Gossip's port check.
 
@@ -99,12 +99,12 @@ internal sealed partial record ClientBuild(string Name, string Title)
     /// <inheritdoc cref="UdpPorts"/>
     public IReadOnlyList<PortRange> TcpPorts { get; private init; } = [];
 
-    /// <summary>The pages that 'init' reserves; null if the build needs none.</summary>
+    /// <summary>The huge pages that 'init' reserves; null if the build needs none.</summary>
     public HugePagesSpec? HugePages { get; private init; }
 
     /// <summary>
-    /// RPC methods that finding a restart window needs and that the build may lack. Frankendancer has them, so only a call can show whether
-    /// they are missing.
+    /// The RPC methods that Slipway needs to find a restart window, and that this build may lack. Frankendancer has them although it shares
+    /// this entry with Firedancer, so only a call can show whether they are missing.
     /// </summary>
     public IReadOnlyList<string> MissingRpcMethods { get; private init; } = [];
 

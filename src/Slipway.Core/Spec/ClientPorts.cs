@@ -8,8 +8,8 @@ internal static class ClientPorts
         [spec.Policies.Gossip, .. ListBuildPorts([node], "udp", except: [spec.Policies.Gossip])];
 
     /// <summary>
-    /// Lists the ports that these nodes open to everybody in addition to <c>policies.gossip</c>. The RPC's ports, and a port that
-    /// <c>policies.open</c> names, keep their own sources.
+    /// Lists the ports that these nodes open to everybody in addition to <c>policies.gossip</c>. The RPC ports and the ports in
+    /// <c>policies.open</c> are left out, because they have their own lists of allowed sources.
     /// </summary>
     /// <param name="protocol">"udp" or "tcp".</param>
     public static IReadOnlyList<PortRange> ListAdditional(ClusterSpec spec, IEnumerable<NodeSpec> nodes, string protocol)

@@ -205,7 +205,7 @@ public sealed record BaseConfigSpec
 
     public string? Worker { get; init; }
 
-    /// <summary>The newest Talos version whose config format is generated; null for that of each node.</summary>
+    /// <summary>The newest Talos version whose config format is generated; null to use the format of each node's Talos version.</summary>
     internal ReleaseVersion? Contract { get; init; }
 }
 

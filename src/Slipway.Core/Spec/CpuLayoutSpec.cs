@@ -16,7 +16,9 @@ public sealed record CpuLayoutSpec
         init;
     }
 
-    /// <summary>The CPUs that Guaranteed pods can use exclusively. The validator uses them, but leaves one core to other pods.</summary>
+    /// <summary>
+    /// The CPUs that Guaranteed pods can use exclusively. The validator gets most of them, and leaves the rest to other pods.
+    /// </summary>
     public required CpuSet Workload { get; init; }
 
     /// <summary>The number of additional workload CPUs that the validator leaves to other pods, such as Jupiter's.</summary>

@@ -26,7 +26,7 @@ public enum DaemonPolicy
     /// <summary>Makes the changes that disturb no running validator.</summary>
     Repair,
 
-    /// <summary>Also reboots and upgrades nodes, during maintenance windows and only if the validator gate allows it.</summary>
+    /// <summary>Also reboots and upgrades nodes, during maintenance windows and only when the node's validator may safely stop.</summary>
     Manage,
 }
 

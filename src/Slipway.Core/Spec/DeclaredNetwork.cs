@@ -7,7 +7,8 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Derives a node's network from the keys of cluster.yaml. talos-patches writes the same network into the machine config.
+/// Derives a node's network from the keys of cluster.yaml. The built-in patches in the talos-patches directory write the same network into
+/// the machine config.
 /// </summary>
 internal static class DeclaredNetwork
 {
@@ -63,7 +64,7 @@ internal static class DeclaredNetwork
         return places.FirstOrDefault();
     }
 
-    /// <summary>The networks for the cluster's own traffic; none when the spec leaves the choice to Talos.</summary>
+    /// <summary>Returns the networks for traffic between the nodes; empty if the spec leaves the choice to Talos.</summary>
     public static IReadOnlyList<string> PrivateSubnets(NodeSpec node, NetworkSpec network) =>
         network.PrivateCidrs.Count > 0
             ? network.PrivateCidrs
@@ -116,9 +117,9 @@ internal static class DeclaredNetwork
     }
 
     /// <summary>
-    /// Returns the name of a VLAN's link. With the classic config, Talos chooses the name, and shortens a parent of more than 10 characters
-    /// to four characters and a hash (pkg/machinery/nethelpers/vlan.go). A VLAN document sets the name itself, and is shortened only if the
-    /// plain name is too long, because a different name would recreate the link on running nodes.
+    /// Returns the name of a VLAN's link. With the classic config, Talos chooses the name, and shortens a parent name of more than 10
+    /// characters to four characters and a hash (pkg/machinery/nethelpers/vlan.go). With a VLAN document, Slipway chooses the name. It
+    /// shortens the name only if it is too long, because a different name would recreate the link on running nodes.
     /// </summary>
     public static string VlanName(string parent, int id, bool classic)
     {

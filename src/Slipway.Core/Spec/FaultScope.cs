@@ -1,8 +1,8 @@
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// The values of a diagnostic's <c>Stops</c>, which limits an error to blocking changes to one part of the cluster. A rule added after a
-/// release must have a scope, because a running cluster may violate the rule and its spec must still load.
+/// The values of a diagnostic's <c>Stops</c>. An error with such a scope only blocks changes to that part of the cluster, and the spec
+/// still loads. Every new validation rule must have a scope, because the spec of a running cluster may already violate the rule.
 /// </summary>
 internal static class FaultScope
 {

@@ -4,8 +4,8 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// Describes a node that would lose its address, because its config sets a different static address in the same subnet. A NAT cannot
-/// explain two addresses in one subnet.
+/// Describes a node that would lose its address, because its config sets a different static address in the same subnet. Addresses in
+/// different subnets are not reported, because a NAT could explain them.
 /// </summary>
 internal sealed record LostAddress(NodeSpec Node, NetworkLink Link, IPAddress Static)
 {

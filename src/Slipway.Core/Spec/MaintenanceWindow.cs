@@ -42,7 +42,10 @@ public sealed class MaintenanceWindow
 
     public override string ToString() => _text;
 
-    /// <summary>Lists the window's starts over nine days, beginning <paramref name="first"/> days after the given time.</summary>
+    /// <summary>
+    /// Lists the window's starts on nine consecutive days, which covers a full week with a margin. The first day is
+    /// <paramref name="first"/> days after the given time.
+    /// </summary>
     private IEnumerable<DateTimeOffset> Starts(DateTimeOffset time, int first) =>
         Enumerable
             .Range(first, 9)

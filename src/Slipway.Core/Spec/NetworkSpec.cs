@@ -39,7 +39,9 @@ public sealed record NetworkSpec
 
     public IReadOnlyList<string> ServiceCidrs { get; init; } = [DefaultServiceCidr];
 
-    /// <summary>Networks of operators. Always allowed, except on the validator's UDP ports; empty causes a warning.</summary>
+    /// <summary>
+    /// The operators' networks. Their traffic is always allowed, except on the validator's UDP ports. An empty list causes a warning.
+    /// </summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
     /// <summary>

@@ -9,8 +9,8 @@ internal sealed record NicDriver(string Name)
     private const string HardwareGro = "rx-gro-hw";
 
     /// <summary>
-    /// The known drivers. The comments cite functions in Linux 6.12. Talos' stock image has no firmware files, so they come from
-    /// siderolabs/extensions, in the directories firmware and drivers.
+    /// The known drivers. The comments cite functions in Linux 6.12. Talos' stock image has no firmware files; the extensions that provide
+    /// them are in siderolabs/extensions, in the directories firmware and drivers.
     /// </summary>
     private static readonly NicDriver[] s_all =
     [
@@ -231,7 +231,7 @@ internal sealed record NicSetup(int Mtu, int Cpus)
 
     public bool HasVirtualFunctions { get; init; }
 
-    /// <summary>Null when unknown. Only the NIC itself knows this number: ethtool does not report it.</summary>
+    /// <summary>The number of TX queues that are free for XDP; null when unknown. ethtool does not report this number.</summary>
     public int? FreeTxQueues { get; init; }
 }
 

@@ -18,8 +18,9 @@ public static class NodeRange
     public const int Most = 1024;
 
     /// <summary>The addresses in the order given.</summary>
-    /// <exception cref="SlipwayException">A part cannot be read, a range is in the wrong order, an address comes twice or there are too
-    /// many.</exception>
+    /// <exception cref="SlipwayException">
+    /// A part is invalid, a range is in the wrong order, an address is listed twice, or there are too many addresses.
+    /// </exception>
     public static IReadOnlyList<string> Expand(string text)
     {
         var addresses = new List<string>();

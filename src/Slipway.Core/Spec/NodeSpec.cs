@@ -147,7 +147,9 @@ public abstract record DiskMark
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstallSpec : DiskMark
 {
-    /// <summary>Such as <c>/dev/nvme0n1</c>, which can change between boots, or a link in <c>/dev/disk/by-id</c>.</summary>
+    /// <summary>
+    /// A device such as <c>/dev/nvme0n1</c>, whose name can change between boots, or a symlink in <c>/dev/disk/by-id</c>.
+    /// </summary>
     public string? Disk { get; init; }
 
     /// <summary>Wipe the disk before the install; only allowed with serial, WWID or a link by id.</summary>

@@ -17,8 +17,8 @@ public enum RpcClient
 public sealed record PolicySpec
 {
     /// <summary>
-    /// Agave refuses a smaller range (agave: net-utils, MINIMUM_VALIDATOR_PORT_RANGE_WIDTH; 26 since 4.1). The last port of
-    /// --dynamic-port-range is not used.
+    /// The minimum number of gossip ports. Agave refuses a smaller range (agave: net-utils, MINIMUM_VALIDATOR_PORT_RANGE_WIDTH; 26 since
+    /// 4.1), and does not use the last port of --dynamic-port-range.
     /// </summary>
     internal const int MinGossipPorts = 27;
 
@@ -50,7 +50,7 @@ public sealed record PolicySpec
     public IReadOnlyDictionary<string, string> ValidatorPods { get; init; } =
         new Dictionary<string, string> { [Policies.ValidatorNodes.LabelKey] = Policies.ValidatorNodes.LabelValue };
 
-    /// <summary>Namespace of the Jupiter API pods, the only ones that may reach RPC.</summary>
+    /// <summary>The namespace of the Jupiter API pods, which may reach the RPC.</summary>
     public string JupiterNamespace { get; init; } = "jupiter";
 
     /// <summary>Labels of the Jupiter API pods.</summary>
@@ -62,7 +62,9 @@ public sealed record PolicySpec
     /// <summary>DNS names (Cilium matchPattern) that pods in the Jupiter namespace may look up and reach.</summary>
     public IReadOnlyList<string> AllowedDomains { get; init; } = ["*.solana.com", "*.jup.ag"];
 
-    /// <summary>Source networks that are always dropped.</summary>
+    /// <summary>
+    /// Source networks to block. Enforced network policies drop their packets, and so does the XDP filter on the ports that it protects.
+    /// </summary>
     public IReadOnlyList<string> DenyCidrs { get; init; } = [];
 }
 

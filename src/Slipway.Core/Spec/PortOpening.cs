@@ -95,6 +95,6 @@ internal sealed record OpeningPreset(IReadOnlyList<string> Ports, IReadOnlyList<
     /// <summary>A deprecation notice. A preset with this notice still works, but is not suggested.</summary>
     public string? EndNotice { get; init; }
 
-    /// <summary>Ports whose source does not depend on the site.</summary>
+    /// <summary>Additional ports of the preset with fixed sources, which the entry's 'from' does not change.</summary>
     public IReadOnlyList<(string Ports, string From)> Fixed { get; init; } = [];
 }

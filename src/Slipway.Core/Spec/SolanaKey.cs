@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Solana writes public keys and hashes as 32 bytes in base58.</summary>
+/// <summary>Formats and validates Solana public keys and hashes, which are 32 bytes in base58.</summary>
 internal static class SolanaKey
 {
     public const string Expected = "32 bytes in base58";

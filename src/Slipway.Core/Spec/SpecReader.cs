@@ -39,7 +39,8 @@ public static class SpecReader
     internal static SpecResult ReadWithoutRules(string file, string text) => Read(file, text, []);
 
     /// <summary>
-    /// Downgrades the findings of a usable spec to warnings. An error that blocks only one change applies when that change is planned.
+    /// Downgrades the findings of a usable spec to warnings. An error that blocks only one kind of change is raised later, if such a change
+    /// is planned.
     /// </summary>
     private static SpecResult Open(SpecResult read) =>
         read.Spec is null
@@ -101,7 +102,7 @@ public static class SpecReader
 }
 
 /// <summary>The result of reading a spec: the spec, if it is usable, and all findings.</summary>
-/// <param name="Spec">Null when <paramref name="Findings"/> has an error.</param>
+/// <param name="Spec">Null if an error in <paramref name="Findings"/> makes the whole spec unusable.</param>
 /// <param name="Findings">The errors and warnings, in file order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecResult(ClusterSpec? Spec, IReadOnlyList<Diagnostic> Findings)

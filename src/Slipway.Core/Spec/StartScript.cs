@@ -18,7 +18,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     private const int MaxWords = 2048;
 
-    /// <summary>A script with more lines that need a shell gets one error for all of them.</summary>
+    /// <summary>If more lines than this need a shell, they are reported together as one error.</summary>
     private const int MaxShellProblems = 2;
 
     private const string Name = "(?<name>[A-Za-z_][A-Za-z0-9_]*)";
@@ -36,7 +36,9 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     private readonly HashSet<string> _used = [];
     private readonly HashSet<string> _inserted = [];
 
-    /// <summary>Problems of lines that matter only depending on the script's variables, and are therefore evaluated at the end.</summary>
+    /// <summary>
+    /// Possible problems that depend on the script's variables, and are therefore evaluated after the whole script is read.
+    /// </summary>
     private readonly List<(ScriptProblem Problem, Func<bool> Matters)> _doubts = [];
 
     private bool _hasBegun;
@@ -345,7 +347,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
         var name = match.Groups["name"].Value;
 
-        // An assignment may append to the value that was overridden.
+        // Do not apply the override again to a variable that was already assigned and used, because this assignment may append to it.
         var value = _assigned.ContainsKey(name) && _used.Contains(name) ? null : overrides?.GetValueOrDefault(name);
         _assigned[name] = word with { Parts = value is not null ? [new(value)] : [new(parts[0].Text[match.Length..]), .. parts.Skip(1)] };
         return true;

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>The names of the clients, as cluster.yaml and talos-patches write them.</summary>
+/// <summary>The names of the Solana clients, as used in cluster.yaml and in the built-in patches in the talos-patches directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorClients
 {

@@ -55,7 +55,7 @@ internal sealed record ValidatorSpec
 
     public static string RpcServiceName(string validator) => $"{validator}-rpc";
 
-    /// <summary>Every setting, for a checksum.</summary>
+    /// <summary>Lists every setting except the failover mode, as input for a checksum.</summary>
     public IEnumerable<string> Describe() =>
         [
             $"{Name} {Image} {Cluster?.Name} {VoteAccount} {Namespace} {Secret} {Memory} {Patch?.Inline}",

@@ -60,7 +60,7 @@ internal sealed partial record WindowText(HashSet<DayOfWeek>? Days, (TimeSpan St
             return null;
         }
 
-        // "9:00-5:00" may end in the afternoon or on the next morning, and "2:00-6:00pm" may begin at 14:00.
+        // Reject ambiguous hours: "9:00-5:00" may end in the afternoon or on the next morning, and "2:00-6:00pm" may begin at 14:00.
         var isUnclear = HasHalf(first) != HasHalf(last) || (!HasHalf(last) && last[1] == ':' && end <= start && start.Hours <= 12);
         return isUnclear ? null : (start, end);
 

@@ -37,7 +37,7 @@ internal sealed record WrittenArguments
 }
 
 /// <summary>One word of a command line, with its position in cluster.yaml.</summary>
-/// <param name="IsOfScript">False for an item of a list, in which a dollar sign need not begin a variable.</param>
+/// <param name="IsOfScript">True if the word comes from script text. False for a list item, in which a dollar sign can be literal.</param>
 internal sealed record ArgumentWord(IReadOnlyList<WordPart> Parts, (int Line, int Column) Place, bool IsOfScript)
 {
     /// <summary>True if the word begins with a quote.</summary>

@@ -100,7 +100,7 @@ public sealed record RateSpec
     /// <summary>Null for no limit.</summary>
     public int? PacketsPerSecond { get; init; }
 
-    /// <summary>The bucket's size; null means one second's worth of packets.</summary>
+    /// <summary>The bucket's size; null means one second's worth of packets, but at most 1,000,000.</summary>
     public int? Burst { get; init; }
 }
 

@@ -23,7 +23,7 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
     {
         if (state.IsStaleMember && !state.Departure.IsRemoved)
         {
-            // The node serves neither the current etcd nor its Kubernetes API, so the cluster loses nothing.
+            // A stale member serves neither the current etcd cluster nor its Kubernetes API, so the cluster loses nothing when it leaves.
             return MemberListUnavailable(state);
         }
 
@@ -118,7 +118,7 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
             return null;
         }
 
-        // The member of a wiped machine is down already, so two wiped control planes do not have to wait for each other.
+        // A wiped machine's etcd member counts as down. Otherwise two wiped control planes would each block the other's removal.
         var isDown = state.Departure.IsDead || state.IsBlank;
         if (QuorumRule.FindForRemoval(spec.ControlPlanes, Observed, Node, isDown) is not { } problem)
         {

@@ -19,7 +19,9 @@ public sealed record Departure(NodeSpec Node)
     /// <summary>True if the node is also removed from the spec. Its validator is then deleted.</summary>
     public bool IsRemoved { get; init; }
 
-    /// <summary>The targets of an unfinished earlier run of this replacement. Their pending changes belong to this run.</summary>
+    /// <summary>
+    /// The targets of an earlier, unfinished run of this replacement. This run applies their pending changes instead of deferring them.
+    /// </summary>
     internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
 
     /// <summary>

@@ -60,7 +60,9 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         return DataLossRules.FindOtherMachine(spec, Node, state.Machine);
     }
 
-    /// <summary>While there are two etcd clusters, or old members have undone a restore, only stale members may leave.</summary>
+    /// <summary>
+    /// Refuses to let any node except a stale member leave while there are two etcd clusters, or after old members have undone a restore.
+    /// </summary>
     private ChangeRefusal? EtcdClustersConflict()
     {
         var conflict = EtcdProblems.FindSplit(spec, Observed) ?? EtcdProblems.FindUndoneRestore(spec, Observed);
@@ -109,8 +111,8 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     }
 
     /// <summary>
-    /// Refuses a dead node that the cluster knows under an address outside the spec, because the spec may be outdated. Does not apply if
-    /// the spec already lists the new machine.
+    /// Refuses a node declared dead if the cluster lists it at an address that is not in the spec, because the spec may be outdated. Does
+    /// not apply if the spec already lists the new machine.
     /// </summary>
     private ChangeRefusal? CalledDeadButElsewhere()
     {
@@ -229,7 +231,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     /// </summary>
     private ChangeRefusal? ReplacementCannotJoin()
     {
-        // A control plane that has only changed its address is a member already.
+        // A control plane that has only changed its address is already an etcd member.
         var isMember = Node.Role == NodeRole.ControlPlane && state.HasRejoined;
         if (!IsReplacement || isMember)
         {

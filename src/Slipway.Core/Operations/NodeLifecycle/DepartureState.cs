@@ -23,8 +23,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     public bool HasLostAddress => DataLossRules.IsCalledOtherwise(Node, Machine);
 
     /// <summary>
-    /// True if the returning node already runs at its address, and must not be wiped. Either an earlier run has configured the wiped or
-    /// new machine, or the replacement is the node's own machine, which has only changed its address.
+    /// True if the node that is to rejoin already runs at its address, and must not be wiped. Either an earlier run has configured the
+    /// wiped or new machine, or the replacement is the original machine at a new address.
     /// </summary>
     public bool HasRejoined => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
 
@@ -98,7 +98,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
         // A worker is not allowed to remove the control plane label from its Node.
         var becomesWorker = registered.IsControlPlane && Node.Role == NodeRole.Worker;
 
-        // A kubelet that cannot read the board's UUID reports another one. NameRules would then deny the wiped machine its name.
+        // A kubelet that cannot read the mainboard's UUID reports a different UUID. If that Node were kept, NameRules would treat the wiped
+        // machine as a different machine and refuse to give it the node name.
         var hasOtherUuid = NameRules.HasSameUuid(registered, Node, Machine?.Machine) == false;
         return registered.Name == Node.Name && !becomesWorker && !hasOtherUuid;
     }

@@ -17,7 +17,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 {
     /// <param name="desired">The desired state after the departures.</param>
     /// <param name="before">The desired state of the current spec. Changes that are already pending there are left to 'slipway up'.</param>
-    /// <param name="goesOn">False for a command that ends when the machines are blank.</param>
+    /// <param name="goesOn">
+    /// True to also plan the changes of 'up' after the departures; false for a command that ends when the machines are blank.
+    /// </param>
     public static LeavingPlan Create(
         IReadOnlyList<Departure> departures,
         DesiredState desired,
@@ -69,7 +71,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
             pending.ExceptWith(departures.SelectMany(departure => departure.ResumedTargets));
 
-            // A run that is limited to some nodes changes no validator.
+            // This run is limited to some nodes, and such a run restarts no validator.
             var actions = Planner.Plan(desired, _predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart).ToList();
 
             // PlanBuilds and PlanFirewalls add back the actions of these phases that this run needs.
@@ -120,7 +122,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         }
 
         /// <summary>
-        /// Announces the validator switch on the first step that stops the validator, because only that step moves the identity.
+        /// Adds the notice of the validator switch to the step that stops the validator: the drain, or the wipe if the drain is skipped.
+        /// Only that step moves the identity.
         /// </summary>
         private PlannedAction AnnounceSwitch(PlannedAction action, Departure departure)
         {
@@ -175,7 +178,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 return false;
             }
 
-            // The talosconfig was compared with the remaining control planes, so its change looks pending although this run causes it.
+            // The talosconfig was compared with the control planes that remain after the departure. Its change therefore appears to have
+            // been pending before, although this run causes it.
             var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
 
             // If this run moves the endpoint, the operator's files must be updated, or they would still point to the node that has left.

@@ -10,7 +10,7 @@ internal static class ReplacementRefusals
 {
     /// <summary>Refuses to give a machine the static addresses of the dead one: it would be unreachable after its install.</summary>
     /// <param name="network">The network of the config that the new machine would get.</param>
-    /// <param name="address">The address at which the new machine responds.</param>
+    /// <param name="address">The address that the new machine has after the replacement.</param>
     public static ChangeRefusal? Find(NodeSpec dead, NodeNetwork network, string address, NodeObservation seen)
     {
         if (address == dead.Address)
@@ -65,7 +65,7 @@ internal static class ReplacementRefusals
             return null;
         }
 
-        // Behind a NAT or a DNS name, the link's addresses differ from the dialed one.
+        // Behind a NAT or a DNS name, the link's addresses differ from the address that Slipway connects to.
         var liveAddresses = dialed is not null && mainLink is null ? [dialed] : ListAddresses(mainLink);
         var linkWithOldAddress = NetworkSettings.ParseRange(dead.Address) is { } old ? network.LinkWith(old.Address) : null;
         var configuredLink = linkWithOldAddress ?? network.Links.FirstOrDefault(link => link.Name == mainLink?.Name);

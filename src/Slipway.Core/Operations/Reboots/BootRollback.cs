@@ -9,7 +9,8 @@ namespace Slipway.Core.Reboots;
 internal static class BootRollback
 {
     /// <param name="journaled">
-    /// The Talos version before the last upgrade according to the local journals. Used if the node has no upgrade mark.
+    /// The Talos version before the last upgrade, according to the local run journals. Used if the node has no upgrade mark (the record of
+    /// its last upgrade).
     /// </param>
     /// <exception cref="SlipwayException">Unsafe: the entry cannot be booted safely.</exception>
     public static OtherBootEntry FindOther(NodeSpec node, NodeObservation seen, LocalObservation local, ReleaseVersion? journaled)
@@ -36,7 +37,7 @@ internal static class BootRollback
             );
         }
 
-        // Before the reboot, the other entry is the running system.
+        // While an upgrade waits for its reboot, the new image is the default boot entry, so the other entry is the running system.
         var system =
             waits || last?.Progress == UpgradeProgress.RunsNew ? last!.Mark.Former
             : last?.Progress == UpgradeProgress.RunsFormer ? last.Mark.New
@@ -78,12 +79,12 @@ internal static class BootRollback
             return false;
         }
 
-        // If the other system's version is unknown, the result rests on a guess.
+        // If the other system's version is unknown, the comparison above used a guessed version, so the result is unknown.
         return other.Talos is null ? null : true;
     }
 
     /// <summary>
-    /// Refuses the rollback if etcd's data has moved to a newer version. Call it only if <see cref="HasOlderEtcd"/> is true.
+    /// Refuses the rollback if etcd's data has been upgraded to a newer version. Call it only if <see cref="HasOlderEtcd"/> is true.
     /// </summary>
     /// <param name="members">The other control planes.</param>
     /// <exception cref="SlipwayException">Unsafe: no member is known to still run the older etcd.</exception>

@@ -48,7 +48,7 @@ internal static class RestoreNodeSelector
             return true;
         }
 
-        // Without a member list, the advertised addresses are unknown.
+        // Without a member list, the advertised peer addresses are unknown, so the node's addresses are tried together and one by one.
         var urls = NodeAddresses.List(node).Distinct().Select(EtcdMemberIds.PeerUrl).ToList();
         return EtcdMemberIds.ForRestore(urls) == id || urls.Exists(url => EtcdMemberIds.ForRestore([url]) == id);
     }

@@ -7,8 +7,8 @@ namespace Slipway.Core.Rollbacks;
 internal static class RollbackRefusals
 {
     /// <summary>
-    /// Finds the rollback's refusals, except those that would apply even if nothing were undone. Those concern the spec, which may be the
-    /// reason for the rollback.
+    /// Finds the reasons to refuse the rollback. Ignores refusals that would apply even if nothing were undone, because they concern the
+    /// current spec, which may be the reason for the rollback.
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {
@@ -69,7 +69,8 @@ internal static class RollbackRefusals
         var target = RollbackTarget.Create(now, seen, state);
         var cilium = target.Spec.Cilium;
 
-        // Only a Helm rollback may take Cilium back one minor version (docs.cilium.io, "Upgrade Guide").
+        // 'up' refuses a Cilium downgrade, but a Helm rollback may go back one minor version (docs.cilium.io, "Upgrade Guide"). That case
+        // is checked as if the version stayed the same.
         if (FindLiveRelease(seen)?.Version is { } runs && (runs.Major, runs.Minor - 1) == (cilium.Version.Major, cilium.Version.Minor))
         {
             cilium = cilium with { Version = runs };

@@ -43,14 +43,16 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     public DesiredState Build(SecretsBundle secrets, Sensitive talosconfig, PemPair kubernetesAdmin, List<Diagnostic> findings)
     {
         var bases = folder.ReadBaseConfigs(spec, findings);
-        // Store the base configs' installers in the spec. Upgrades use the spec, and must not later remove what the install kept.
+        // Copy the installer images of the base configs into the spec. Upgrades use the spec, and would otherwise replace the image that
+        // the install took from the base config.
         spec = BaseInstallers.Keep(spec, bases, findings);
         var requests = Requests(bases, findings);
-        // Rendering reports the errors of patches.
+        // Findings are discarded here, because rendering the configs below reports the same patch errors.
         spec = WithNetworks(requests, []);
         var values = ReadableValues();
         var configs = Configs(requests, secrets, values, findings);
-        // For Cilium before 1.17 these errors reject the whole spec. Only specs with later charts have ever loaded with such mistakes.
+        // With Cilium before 1.17, these errors make the whole spec invalid. With later versions they block only the affected changes, so
+        // that existing specs with such mistakes still load.
         findings.AddRange(
             CiliumValues
                 .Check(spec, folder.File)

@@ -11,8 +11,8 @@ namespace Slipway.Core.Planning;
 internal static class BootstrapOrder
 {
     /// <summary>
-    /// Lists the nodes to wait for before the bootstrap. That includes a wiped worker that kept its network in META, because the next phase
-    /// deletes that network.
+    /// Lists the nodes to wait for before the bootstrap. This includes a wiped worker whose network config was kept in the META partition,
+    /// because the next phase deletes that config.
     /// </summary>
     public static IReadOnlyList<NodeSpec> NodesBefore(DesiredState desired, ObservedState observed)
     {
@@ -23,8 +23,8 @@ internal static class BootstrapOrder
     }
 
     /// <summary>
-    /// Lists the workers to wait for after the bootstrap. A plan and its run must put each worker in the same phase, so the result stays
-    /// the same across the bootstrap (unlike <see cref="EtcdBootstrap.IsYetToCome"/>) and in a resumed run (unlike
+    /// Lists the workers to wait for after the bootstrap. The plan and the run must put each worker in the same phase. The result therefore
+    /// stays the same across the bootstrap (unlike <see cref="EtcdBootstrap.IsYetToCome"/>) and in a resumed run (unlike
     /// <see cref="EtcdBootstrap.IsCreatedByThisRun"/>).
     /// </summary>
     public static IReadOnlyList<NodeSpec> NodesAfter(DesiredState desired, ObservedState observed)

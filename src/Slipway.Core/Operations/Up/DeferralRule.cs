@@ -9,7 +9,8 @@ namespace Slipway.Core.Planning;
 
 /// <summary>
 /// Defers the changes that would endanger etcd's quorum, and lets all others proceed. While an etcd member is missing, no control plane is
-/// changed. While there are only two control planes, neither is rebooted. 'up', 'plan' and the daemon share this rule.
+/// changed, except to move the endpoint. While there are only two control planes, neither is rebooted. 'up', 'plan' and the daemon share
+/// this rule.
 /// </summary>
 internal static class DeferralRule
 {

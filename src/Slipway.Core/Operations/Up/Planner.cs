@@ -114,7 +114,10 @@ public static class Planner
         return result;
     }
 
-    /// <summary>Cilium is installed once, and any reboot removes the rules of the previous pod network.</summary>
+    /// <summary>
+    /// True if an earlier action makes this one unnecessary: Cilium is installed only once, and any reboot removes the rules of the
+    /// previous CNI.
+    /// </summary>
     private static bool IsDoneEarlier(PlannedAction action, List<PlannedAction> earlier) =>
         action.Phase switch
         {
@@ -128,7 +131,9 @@ public static class Planner
         && KubernetesStep.ApiServers.Contains(action)
         && actions.Exists(repair => repair.Phase == PhaseIds.ApiServers && repair.Target == action.Target);
 
-    /// <summary>The phase <see cref="PhaseIds.ValidatorSettings"/> has already planned the updates of existing validators.</summary>
+    /// <summary>
+    /// True for an update of an existing validator, which the phase <see cref="PhaseIds.ValidatorSettings"/> has already planned.
+    /// </summary>
     private static bool IsValidatorUpdate(PlannedAction action) =>
         action is { Phase: PhaseIds.Validators, Kind: not (ActionKind.Create or ActionKind.Delete) };
 }

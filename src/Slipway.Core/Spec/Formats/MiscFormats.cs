@@ -289,8 +289,8 @@ internal static class MiscFormats
     }
 
     /// <summary>
-    /// Returns a hint if the path begins with something that Slipway does not expand or strip. Such a path would name a new file, and a new
-    /// secrets file creates a new cluster.
+    /// Returns a hint if the path begins with something that Slipway does not expand or strip, such as a variable or a quote. Taken
+    /// literally, such a path names a missing file, and a missing secrets file would make Slipway create a new cluster.
     /// </summary>
     private static string? StartHint(string path) =>
         path switch

@@ -9,7 +9,10 @@ namespace Slipway.Core.Spec.Keys;
 /// <summary>The keys under xdp.limits, which match those in the XDP agent's configuration.</summary>
 internal static class LimitKeys
 {
-    /// <summary>The maximum capacity of one of the filter's token buckets, which are refilled 250 times per second.</summary>
+    /// <summary>
+    /// The maximum burst, which is the capacity of one of the filter's token buckets. A bucket is refilled 250 times per second, so this
+    /// also limits the rate.
+    /// </summary>
     private const int HighestBurst = 1_000_000;
 
     private const int HighestRate = 250 * HighestBurst;

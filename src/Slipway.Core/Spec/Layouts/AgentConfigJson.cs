@@ -65,7 +65,8 @@ public static class AgentConfigJson
         if (spec.Xdp.Limits is { } limits)
         {
             var section = Limits(limits);
-            // With stake weights, a sender that spoofs a large validator's address would get 128 times the configured rate limit.
+            // Turn stake weights off if the spec sets a per-sender limit for staked senders. With weights, a sender that spoofs a large
+            // validator's address would get 128 times that limit.
             if ((limits.Roles?.Values ?? []).Append(limits).Any(level => level.Staked?.Source is not null))
             {
                 section["weights"] = false;
@@ -88,8 +89,8 @@ public static class AgentConfigJson
 
         if (spec.Xdp is { Quarantine: true, Mode: FilterMode.Guard or FilterMode.Enforce } && NodeQuarantine.ChooseCpus(node) is { } lane)
         {
-            // Agents before 0.3.1 would deliver a whole flood through the quarantine. They reject packetsPerSecond, and keep their previous
-            // configuration.
+            // Always set packetsPerSecond. Agents before 0.3.1 would deliver a whole flood through the quarantine; they reject this key,
+            // and so keep their previous configuration.
             config["quarantine"] = new JsonObject { ["cpus"] = lane.ToString(), ["packetsPerSecond"] = NodeQuarantine.PacketsPerSecond };
         }
 

@@ -125,12 +125,13 @@ internal static class FirstBootArguments
     /// </summary>
     private static readonly string[] s_iommuTuning = ["on", "pt", "nopt", "strict", "fullflush"];
 
-    /// <summary>Lists the kernelArgs of the node and its profile that an image factory may see.</summary>
+    /// <summary>Lists the kernelArgs of the node and its profile that may be sent to an image factory.</summary>
     public static IReadOnlyList<string> ListPublic(NodeSpec node) =>
         [.. ListAll(node).Where(argument => IsPublic(argument, node) || IsPublic(Normalize(argument), node) || DisablesSmt(argument))];
 
     /// <summary>
-    /// Like <see cref="ListPublic"/>, but without normalizing dashes in names. This reproduces the choice of an earlier release.
+    /// Like <see cref="ListPublic"/>, but without normalizing dashes in names. Needed to recognize installers that an earlier Slipway
+    /// release wrote into machine configs.
     /// </summary>
     public static IReadOnlyList<string> ListPublicAsSpelled(NodeSpec node) =>
         [.. ListAll(node).Where(argument => IsPublic(argument, node))];
@@ -166,7 +167,7 @@ internal static class FirstBootArguments
 
     private static IEnumerable<string> ListAll(NodeSpec node) => (node.Layout?.KernelArgs ?? []).Union(node.KernelArgs);
 
-    /// <summary>The kernel treats dashes and underscores in a name alike.</summary>
+    /// <summary>Replaces dashes in the argument's name with underscores, because the kernel treats them alike.</summary>
     private static string Normalize(string argument)
     {
         var name = argument.Split('=')[0];

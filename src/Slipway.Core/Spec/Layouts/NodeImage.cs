@@ -28,7 +28,9 @@ public sealed partial record NodeImage
     /// <summary>True for the unmodified installer that Siderolabs publishes for each Talos release up to 1.13.</summary>
     public bool IsStock { get; init; }
 
-    /// <summary>True when <see cref="Reference"/> is in a repository of the operator's, not Siderolabs' or an image factory's.</summary>
+    /// <summary>
+    /// True for a custom image: <see cref="Reference"/> is neither Siderolabs' stock installer nor from an image factory.
+    /// </summary>
     public bool IsOwn => IsOwnReference(Reference);
 
     /// <summary>True for an installer that Slipway builds and names.</summary>
@@ -59,19 +61,23 @@ public sealed partial record NodeImage
     public Schematic? ReferenceSchematic { get; init; }
 
     /// <summary>
-    /// The first installer of a node with an archive, as chosen by releases up to state format 7: without kernel arguments.
+    /// For a node with an archive: its initial installer without any kernel arguments, as Slipway releases up to state format 7 chose it.
     /// </summary>
     internal string? ReferenceWithoutArguments { get; init; }
 
     /// <summary>
-    /// The first installer as chosen by a later release, which used <see cref="FirstBootArguments.ListPublicAsSpelled"/>.
+    /// For a node with an archive: its initial installer with the arguments of <see cref="FirstBootArguments.ListPublicAsSpelled"/>, as an
+    /// earlier Slipway release chose it.
     /// </summary>
     internal string? ReferenceWithArgumentsAsSpelled { get; init; }
 
-    /// <summary>The first installer with all kernel arguments that are not secret. It represents them in the spec's checksum.</summary>
+    /// <summary>
+    /// For a node with an archive: its initial installer with all kernel arguments that are not secret. The spec's checksum uses this
+    /// reference, so that it covers those arguments.
+    /// </summary>
     internal string? ReferenceWithAllArguments { get; init; }
 
-    /// <summary>Other first installers that previous releases wrote into the machine config for the same spec.</summary>
+    /// <summary>Other initial installers that previous Slipway releases wrote into the machine config for the same spec.</summary>
     internal IEnumerable<string> PreviousReferences =>
         new[] { ReferenceWithoutArguments, ReferenceWithArgumentsAsSpelled }.OfType<string>().Except([Reference]);
 
@@ -87,7 +93,7 @@ public sealed partial record NodeImage
     /// </summary>
     public string? SchematicId { get; init; }
 
-    /// <summary>Extensions that the spec lists for it, by the names that nodes report.</summary>
+    /// <summary>The extensions that the spec lists for this image, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     /// <summary>The required version of the filter's extension; null if any version is accepted or the image has no filter.</summary>

@@ -8,7 +8,7 @@ internal static class NodeQuarantine
     /// <summary>The quarantine's rate limit. Quarantined packets reach the same sockets as the packets of staked senders.</summary>
     public const int PacketsPerSecond = 5000;
 
-    /// <summary>SLW_QUARANTINE_CPUS of bpf/solana_xdp.h.</summary>
+    /// <summary>The maximum number of quarantine CPUs (SLW_QUARANTINE_CPUS in bpf/solana_xdp.h).</summary>
     private const int MaxCpus = 8;
 
     /// <summary>The oldest extension that can rate limit the quarantine. Older agents reject a configuration with that limit.</summary>

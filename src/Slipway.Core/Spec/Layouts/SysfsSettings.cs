@@ -91,7 +91,10 @@ internal static class SysfsSettings
 
     internal static string RpsKey(string link) => Key(link, "queues", "rx-0", "rps_cpus");
 
-    /// <summary>Talos turns dots into slashes, unless a slash comes first (Talos: pkg/machinery/kernel/kernel.go, Path).</summary>
+    /// <summary>
+    /// Builds the sysfs key of a link's setting. Talos turns dots into slashes unless the first separator is a slash, so a link name with a
+    /// dot needs slashes (Talos: pkg/machinery/kernel/kernel.go, Path).
+    /// </summary>
     private static string Key(string link, params IEnumerable<string> below)
     {
         string[] parts = ["class", "net", link, .. below];

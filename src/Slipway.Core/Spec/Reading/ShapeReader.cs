@@ -105,7 +105,7 @@ internal sealed partial class ShapeReader(SpecFindings findings, MisplacedKeyHin
         var chosen = mapping.Children.Keys.Where(key => shape.ExactlyOne.Contains(KeyText(key))).ToList();
         if (chosen.Count == 0)
         {
-            // Stay quiet if an unknown key was already reported, because that key is probably a misspelling of one of these.
+            // Report nothing if an unknown key was already reported, because that key is probably a misspelling of one of these keys.
             if (given.All(name => shape.Find(name) is not null))
             {
                 findings.Error(value.Path, mapping, $"none of {names} is set", "exactly one of them");

@@ -9,10 +9,13 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about the XDP filter.</summary>
 internal static class FilterRules
 {
-    /// <summary>CONFIG_HZ of Talos' kernel.</summary>
+    /// <summary>How many times per second the filter refills a token bucket: CONFIG_HZ of Talos' kernel.</summary>
     private const int Ticks = 250;
 
-    /// <summary>The shortest plausible prefix length of a feed's network. No feed provider owns a larger network.</summary>
+    /// <summary>
+    /// The shortest plausible prefix length for a network in xdp.known, such as that of a shred feed. No feed provider owns a larger
+    /// network.
+    /// </summary>
     private const int WidestFeed = 8;
 
     /// <summary>
@@ -21,8 +24,9 @@ internal static class FilterRules
     private static readonly ReleaseVersion s_loadsWithFragments = new(1, 19, 0);
 
     /// <summary>
-    /// Checks that Cilium and the filter do not compete for the NIC's only XDP hook. Cilium 1.16 to 1.19 has no dispatcher. With native
-    /// acceleration, its agent crashes if the hook is occupied; with best-effort, the first program to attach keeps the hook.
+    /// Checks that Cilium and the filter do not compete for the NIC's only XDP hook. Cilium 1.16 to 1.19 has no XDP dispatcher to share the
+    /// hook. With native acceleration, its agent crashes if the hook is occupied; with best-effort, the first program to attach keeps the
+    /// hook.
     /// </summary>
     public static void CheckXdpHook(SpecValue root, SpecFindings findings)
     {

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Rules;
 
-/// <summary>Rules about the second network, which carries the cluster's own traffic.</summary>
+/// <summary>Rules about the private network, which carries the traffic between the nodes.</summary>
 internal static class PrivateNetworkRules
 {
     public static void Check(SpecValue root, SpecFindings findings)

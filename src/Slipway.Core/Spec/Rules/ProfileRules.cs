@@ -206,7 +206,7 @@ internal static class ProfileRules
 
     /// <summary>
     /// Checks that custom kernel arguments neither override those that Talos needs to boot nor duplicate those derived from the layout.
-    /// Image builders group arguments with the same name, which leaves it to the kernel which duplicate applies.
+    /// Image builders regroup arguments with the same name, so Slipway cannot control which duplicate the kernel applies.
     /// </summary>
     public static void CheckKernelArguments(SpecValue root, SpecFindings findings)
     {
@@ -215,7 +215,8 @@ internal static class ProfileRules
             Check(profile, _ => true);
         }
 
-        // An imported node may have such arguments of its own, which are allowed until its profile has the matching section.
+        // An imported node may list arguments such as isolcpus itself. They are allowed unless its profile has the section that derives
+        // them.
         foreach (var node in root.ItemsOf("nodes"))
         {
             Check(node.Find("talos"), section => FindProfile(root, node)?.Find(section) is not null);
@@ -240,7 +241,9 @@ internal static class ProfileRules
     /// <summary>Returns the profile section from which the argument is derived: <c>cpus</c>, <c>hugepages</c> or null.</summary>
     public static string? FindSection(string argument) => s_derived.GetValueOrDefault(PlainName(argument))?.Split('.')[0];
 
-    /// <summary>The kernel reads '-' and '_' in names alike (kernel/params.c, dash2underscore).</summary>
+    /// <summary>
+    /// Returns the argument's name with underscores for dashes, which the kernel treats alike (kernel/params.c, dash2underscore).
+    /// </summary>
     private static string PlainName(string argument) => argument.Split('=')[0].Replace('-', '_');
 
     /// <param name="isLeftTo">Returns true if the given profile section is responsible for its kernel arguments.</param>

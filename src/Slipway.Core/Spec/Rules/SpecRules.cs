@@ -8,7 +8,7 @@ namespace Slipway.Core.Spec.Rules;
 /// </summary>
 internal delegate void SpecRule(SpecValue root, SpecFindings findings);
 
-/// <summary>Every rule; all of them run on every spec.</summary>
+/// <summary>The list of all spec rules.</summary>
 internal static class SpecRules
 {
     public static IReadOnlyList<SpecRule> All { get; } =

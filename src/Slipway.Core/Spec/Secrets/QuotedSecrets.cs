@@ -13,7 +13,7 @@ namespace Slipway.Core.Secrets;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class QuotedSecrets
 {
-    /// <summary>Shorter values would match unrelated text.</summary>
+    /// <summary>The minimum length of a secret to mask. Shorter values would match unrelated text.</summary>
     private const int MinLength = 6;
 
     private readonly Lazy<IReadOnlyList<string>> _secrets;

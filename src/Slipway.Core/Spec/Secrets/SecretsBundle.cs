@@ -15,7 +15,7 @@ public sealed record SecretsBundle
     /// <summary>Base64 of 32 random bytes.</summary>
     public required Sensitive ClusterSecret { get; init; }
 
-    /// <summary><c>[a-z0-9]{6}.[a-z0-9]{16}</c></summary>
+    /// <summary>The Kubernetes bootstrap token, of the form <c>[a-z0-9]{6}.[a-z0-9]{16}</c>.</summary>
     public required Sensitive BootstrapToken { get; init; }
 
     /// <summary>Base64 of 32 random bytes, or null in bundles that have the older AESCBC secret.</summary>
@@ -24,7 +24,7 @@ public sealed record SecretsBundle
     /// <summary>The AES-CBC encryption secret, which only very old bundles have.</summary>
     public Sensitive? AescbcEncryptionSecret { get; init; }
 
-    /// <summary><c>[a-z0-9]{6}.[a-z0-9]{16}</c>; machine.token in every config.</summary>
+    /// <summary>The trustd token, which is machine.token in every config. It has the form <c>[a-z0-9]{6}.[a-z0-9]{16}</c>.</summary>
     public required Sensitive TrustdToken { get; init; }
 
     /// <summary>ECDSA P-256, O=etcd.</summary>

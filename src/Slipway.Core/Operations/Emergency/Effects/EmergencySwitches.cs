@@ -106,7 +106,8 @@ public sealed class ObserveSwitch
         var change = await FilterSettingsChange.PrepareAsync(
             readOnly,
             nodes,
-            // An agent may still drop packets after its settings were removed. It has no settings to change, so it is switched off.
+            // An agent may keep dropping packets after its settings were removed from the config. There is then no mode to change, so the
+            // agent is switched off.
             (node, seen) =>
                 FilterSettings.Observing(seen.Config!)
                 ?? (seen.FilterAgent is { MayDrop: true } ? FilterSettings.SwitchOff(seen.Config!, node) : null),

@@ -81,7 +81,9 @@ public static class FilterModeOperation
             };
         };
 
-    /// <summary>Formats the command that sets a mode. The daemon's holds are stored under this text, so it must not change.</summary>
+    /// <summary>
+    /// Formats the command that sets a mode. The text must not change: when this command pauses the daemon, the pause is stored under it.
+    /// </summary>
     internal static string FormatCommand(FilterMode mode) => $"xdp mode {mode.ToString().ToLowerInvariant()}";
 
     private static PhaseDefinition Phase(IReadOnlyList<NodeSpec> nodes, NodeRole role) =>

@@ -48,7 +48,8 @@ internal static class EnforceOperation
                 throw CreateSpecError(source, "cilium.values keeps Cilium in audit mode", "remove policyAuditMode from cilium.values");
             }
 
-            // Enforcement needs a trial. Without one, a node that later gets a validator profile would enforce untested policies.
+            // Enforcement must first be tested on a validator node. Otherwise a node that later gets a validator profile would enforce
+            // untested policies.
             if (edit is not null && GuardedNodes.Find(readOnly.Desired).Count == 0)
             {
                 var profile = ValidatorNodes.SuggestProfile(readOnly.Desired.Spec);

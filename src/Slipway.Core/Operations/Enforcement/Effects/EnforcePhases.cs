@@ -37,11 +37,11 @@ internal static class EnforcePhases
             phases.Add(CreatePhase(LeavingRun.SpecId, "Write the spec", edit.Describe(), (_, _) => WriteAsync(edit)));
         }
 
-        // If the release itself is in audit mode, its upgrade restarts the agents.
+        // If the Helm release itself is in audit mode, the Helm upgrade restarts the agents, so no separate restart is needed.
         if (auditing.Count > 0 && !isReleaseInAudit)
         {
-            // A guarded node may only appear to enforce because a killed run left a trial active, so its agent always restarts. The other
-            // nodes come last: while one of them is in audit mode, a repeated command can detect the unfinished work.
+            // The agents of guarded nodes always restart, because a killed run may have left them enforcing only temporarily, for a trial.
+            // The other nodes come last: as long as one of them is in audit mode, a repeated command can detect the unfinished work.
             phases.Add(CreateRestart([.. guarded.Union(auditing)]));
         }
 

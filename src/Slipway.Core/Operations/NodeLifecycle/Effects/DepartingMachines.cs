@@ -31,8 +31,8 @@ internal static class DepartingMachines
             return null;
         }
 
-        // Only a hardware identity can overrule the spec's fingerprint. If the spec has neither, the machine that responds now is
-        // trusted, and the pin only keeps the run from reaching another machine later.
+        // Only a hardware identity can override the spec's fingerprint. If the spec has neither, the responding machine is trusted, and the
+        // pin only keeps the run from reaching another machine later.
         var hasIdentity = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
         if (!hasIdentity && node.MaintenanceFingerprint is not null)
         {
@@ -71,7 +71,7 @@ internal static class DepartingMachines
     /// </summary>
     /// <param name="planned">The context from whose facts the plan was made.</param>
     /// <param name="spec">The spec that still contains all leaving nodes.</param>
-    /// <param name="planRefusal">The plan's own refusal, if it has one.</param>
+    /// <param name="planRefusal">The refusal that planning has already found, if any.</param>
     public static SlipwayException? FindRefusal(
         RunContext planned,
         ClusterSpec spec,

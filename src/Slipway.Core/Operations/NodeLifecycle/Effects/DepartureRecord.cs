@@ -34,7 +34,7 @@ internal static class DepartureRecord
     }
 
     /// <summary>Proposes the recorded steps that are still pending.</summary>
-    /// <param name="command">The name of the command, for the daemon.</param>
+    /// <param name="command">The command name under which the run is recorded for the daemon.</param>
     /// <returns>Null unless the last run removed these nodes, and the spec is as that run left it.</returns>
     public static async Task<Proposal?> ProposeRestAsync(
         RunContext readOnly,

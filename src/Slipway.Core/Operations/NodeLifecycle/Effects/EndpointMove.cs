@@ -30,7 +30,7 @@ internal sealed record EndpointMove(string Endpoint, IReadOnlyList<string> Previ
     /// <summary>Extends 'up' so that it records the previous endpoint after an operator has edited the endpoint.</summary>
     public static Operation AddTo(Operation up, SpecSource source)
     {
-        // A second plan in the same command must keep the edit that the first run has written.
+        // A command may plan twice. The second plan must reuse the spec edit that was written after the first plan.
         EditedSpec? edited = null;
         return async (readOnly, cancellationToken) =>
         {

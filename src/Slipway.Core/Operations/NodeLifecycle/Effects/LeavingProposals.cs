@@ -142,7 +142,7 @@ internal static class LeavingProposals
 
         var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
         var occupiesAddress = before.NodesWith(node.Address).Count > 0;
-        // A restore skips blank workers, but the first run of a cluster stops at any machine that differs from the spec.
+        // A restore skips blank workers, but a cluster's first 'up' fails on any machine that differs from the spec.
         var blocksRestore = isRunningWorker || (isControlPlane && (!hasSurvivor || occupiesAddress));
         var blocksFirstRun = occupiesAddress && !hasSurvivor && observed is { Local.Bootstrap: null, Cluster.ApiReady: false };
         if (!blocksRestore && !blocksFirstRun)

@@ -13,7 +13,9 @@ namespace Slipway.Core.Leaving.Effects;
 /// A run that takes nodes out of their cluster. The phases of <see cref="UpPhases"/> follow the departures, and apply the resulting changes
 /// as 'slipway up' would.
 /// </summary>
-/// <param name="GoesOn">False for a command that ends when the machines are blank.</param>
+/// <param name="GoesOn">
+/// True if the phases of 'up' run after the departures; false for a command that ends when the machines are blank.
+/// </param>
 /// <param name="Edit">The edit of the spec; null if the spec stays as it is.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn, SpecEdit? Edit = null)
@@ -204,8 +206,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     }
 
     /// <summary>
-    /// Replaces the departure's node with its entry in the run's spec, from which the fingerprint that the wipe invalidates has been
-    /// removed.
+    /// Replaces the departure's node with its entry in the run's spec. That entry no longer has the fingerprint that the wipe invalidates.
     /// </summary>
     private static Departure WithCurrentNode(Departure departure, ClusterSpec spec)
     {

@@ -22,7 +22,9 @@ public static class NodeOperations
     /// <summary>'slipway reprovision': the machine is wiped and installed again.</summary>
     public static Operation Reprovision(string name) => Reprovision(name, hasFingerprint: false);
 
-    /// <param name="hasFingerprint">True if the command gives the machine's fingerprint. No other fingerprint is then accepted.</param>
+    /// <param name="hasFingerprint">
+    /// True if the operator passed the machine's fingerprint to the command. No other fingerprint is then accepted.
+    /// </param>
     internal static Operation Reprovision(string name, bool hasFingerprint)
     {
         // A command may plan more than once, and --yes approves every plan. This variable lets later plans be compared with the first.

@@ -82,7 +82,7 @@ internal sealed class NodeReplacement(
 
         var isConfigured = seen.Mode == NodeMode.Configured;
 
-        // A blank machine at the node's DHCP lease takes over the node's address.
+        // A blank machine that responds at the node's maintenanceAddress (its DHCP lease) gets the node's regular address.
         var finalAddress = address == node.MaintenanceAddress && !isConfigured ? node.Address : address;
         var isMovedNode = isConfigured && DataLossRules.FindOtherMachine(readOnly.Desired.Spec, node, seen) is null;
         return new(seen, address, finalAddress, isMovedNode);
@@ -249,7 +249,9 @@ internal sealed class NodeReplacement(
 
     /// <param name="Address">Where the machine responds now.</param>
     /// <param name="FinalAddress">The node's address after the replacement.</param>
-    /// <param name="IsMovedNode">True if it is the node's own running machine, which has only changed its address.</param>
+    /// <param name="IsMovedNode">
+    /// True if the machine is the node's original machine, which is still running and has only changed its address.
+    /// </param>
     private sealed record NewMachine(NodeObservation Seen, string Address, string FinalAddress, bool IsMovedNode);
 
     /// <summary>The edited spec, which is not written yet, and the desired state that results from it.</summary>

@@ -39,7 +39,8 @@ internal sealed class ReinstallCheck(RunContext run)
             await runCheck(check);
         }
 
-        // A dry run sends the config, and a blank machine must not receive it before the checks of its node name have passed.
+        // A dry run sends the config to the machine. A blank machine is skipped, because the checks that it may take this node name have
+        // not run yet.
         var isConfigured = run.Facts.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
         await ConfigDryRun.For(run).RunAsync(isConfigured ? [node] : [], cancellationToken);
     }

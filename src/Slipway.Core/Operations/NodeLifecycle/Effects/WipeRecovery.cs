@@ -9,7 +9,8 @@ internal sealed class WipeRecovery(UpgradeMarks marks, ITalosFleet fleet, Effect
     public static WipeRecovery For(RunContext run) => new(UpgradeMarks.For(run), run.Ports.Fleet, run.Effects);
 
     /// <summary>
-    /// Saves the upgrade mark locally. The image survives the wipe, and only the mark records which installer archive the image came from.
+    /// Saves the node's upgrade mark (the record of its last upgrade) locally. The image survives the wipe, and only the mark records which
+    /// installer archive the image came from.
     /// </summary>
     public void KeepUpgradeMark(NodeSpec node) => marks.Keep(node);
 

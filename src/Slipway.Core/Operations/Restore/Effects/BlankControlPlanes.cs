@@ -37,7 +37,9 @@ internal static class BlankControlPlanes
         };
     }
 
-    /// <summary>Returns a context in which the preflight of 'up' checks the installs, but no pending changes of workers.</summary>
+    /// <summary>
+    /// Returns a context that limits the preflight of 'up' to the control planes, so that pending changes of workers are not checked.
+    /// </summary>
     public static RunContext Narrow(RunContext run)
     {
         var narrowed = run.WithFacts(run.Wanted with { Scope = run.Wanted.ActiveControlPlanes.Select(node => node.Name).ToHashSet() });

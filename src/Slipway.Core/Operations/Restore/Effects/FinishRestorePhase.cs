@@ -40,7 +40,8 @@ internal sealed class FinishRestorePhase(
             throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
         }
 
-        // The restore reverted these records to the time of the snapshot, but not the machine configs and images that they describe.
+        // The restore reverted the spec history and the upgrade marks in Kubernetes, but not the machine configs and images that they
+        // describe. Both are therefore written again.
         await history.RecordAsync(changesCluster: true, appliesAll: false, cancellationToken);
         foreach (var node in desired.ActiveNodes)
         {

@@ -60,7 +60,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             return await AddChecksumAsync(file, cancellationToken);
         }
 
-        // On a tie MaxBy returns the first item, and members that have applied more of etcd's log come first.
+        // On a tie MaxBy returns the first item. The members are sorted so that those that have applied more of etcd's log come first.
         var newest = saved.MaxBy(data => data.Newest ?? DateTimeOffset.MinValue)
             ?? throw NoData("no database that could be read", AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, blank: null));
         journal.Keep(ChoiceFile, Path.GetRelativePath(Path.GetDirectoryName(journal.Folder)!, newest.Path));

@@ -4,9 +4,9 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Prevents a restore from starting a second holder of a staked identity. The holder records on the ledger disks survive a restore, but the
-/// ConfigMap that revokes outdated records is rolled back. A machine that was off during a switch has such a record, so the ConfigMap's
-/// term is rewritten from the disks.
+/// Prevents a restore from starting two validators with the same staked identity. Each ledger disk records whether its node holds the
+/// identity, and a term: a counter that increases whenever the identity moves. A ConfigMap with the newest term revokes older records, such
+/// as that of a machine that was off during a switch. A restore rolls that ConfigMap back, so its term is rewritten from the disks.
 /// </summary>
 /// <param name="Terms">One entry for each validator whose disks record a term.</param>
 internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadOnlyList<string> Warnings)
@@ -144,8 +144,8 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
         }
 
         /// <summary>
-        /// Deletes workloads that always start with the staked key, except on the holder. A snapshot has such a workload if the validator
-        /// was still deployed with 'validator manifest' when it was taken.
+        /// Deletes workloads that always start with the staked key, except on the node that holds the identity. A snapshot has such a
+        /// workload if it was taken while the validator was still deployed with 'validator manifest'.
         /// </summary>
         private async Task StopOlderPodsAsync(ValidatorSpec validator, string? holder, CancellationToken cancellationToken)
         {
@@ -170,5 +170,5 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
     }
 }
 
-/// <param name="Holder">Null if no readable disk has a holder's record.</param>
+/// <param name="Holder">The node that holds the staked identity; null if no readable disk records its node as the holder.</param>
 internal sealed record RestoredTerm(ValidatorSpec Validator, long Term, string? Holder);

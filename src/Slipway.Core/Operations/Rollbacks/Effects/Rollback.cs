@@ -110,7 +110,10 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         };
     }
 
-    /// <summary>Adds all of Slipway's live policies, because the previous state may have policies that the spec lacks.</summary>
+    /// <summary>
+    /// Adds all of Slipway's live policies to the observed objects, because the state to restore may contain policies that the current spec
+    /// lacks.
+    /// </summary>
     private static ObservedState WithOwnedPolicies(ObservedState seen)
     {
         var objects = seen.Cluster.Objects.Concat(seen.Cluster.OwnedPolicies).DistinctBy(pair => pair.Key).ToDictionary();
@@ -150,7 +153,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         PhaseDefinition[] votes = hasVoters ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)] : [];
         return new RunPhases([.. phases.All, .. votes])
         {
-            // A rollback that failed while waiting for votes has no changes left, but its repetition must still wait for the votes.
+            // A rollback that failed while waiting for votes has no changes left, but running it again must still wait for the votes.
             AlwaysRuns = hasVoters && interrupted is not null,
             Begin = recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted),
             Work = new("rollback") { LeavesSpec = true },

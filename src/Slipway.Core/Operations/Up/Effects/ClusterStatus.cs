@@ -116,7 +116,7 @@ public sealed record ClusterStatus
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
 
-    /// <summary>The inputs of the verdict. The daemon adds its own state to them.</summary>
+    /// <summary>The inputs from which the cluster's overall health verdict is computed. The daemon adds its own state to them.</summary>
     internal VerdictFacts Facts =>
         new(Cluster)
         {
@@ -168,7 +168,9 @@ public sealed record ClusterStatus
             }
             : this;
 
-    /// <summary>Adds the facts that a verdict needs beyond the plan. Every command that prints a verdict calls this.</summary>
+    /// <summary>
+    /// Adds the protection modes, the daemon's status and the validators' reports. Every command that prints a health verdict calls this.
+    /// </summary>
     internal async Task<ClusterStatus> CompleteAsync(RunContext run, CancellationToken cancellationToken)
     {
         var seen = await WithProtectionAsync(run, cancellationToken);

@@ -23,7 +23,7 @@ public static class EvidenceGatherer
 
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(5);
 
-    /// <param name="program">Reads the executable for the probe pods that test the network; null to create no probe pods.</param>
+    /// <param name="program">Reads the executable that the probe pods run to test the network; null to create no probe pods.</param>
     /// <param name="suite">The result of Cilium's connectivity tests; null if they were not run.</param>
     public static Task<EvidenceReport> GatherAsync(
         RunContext run,

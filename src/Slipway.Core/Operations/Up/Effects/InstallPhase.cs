@@ -11,7 +11,9 @@ namespace Slipway.Core.Configs.Effects;
 /// Waits until each node has booted from its disk with its machine config. It does not wait for readiness, because no node becomes ready
 /// before the CNI is installed.
 /// </summary>
-/// <param name="isAfterBootstrap">Selects the nodes: see <see cref="BootstrapOrder"/>.</param>
+/// <param name="isAfterBootstrap">
+/// True to wait for the workers of a new cluster; false for the nodes that boot before the bootstrap. See <see cref="BootstrapOrder"/>.
+/// </param>
 internal sealed class InstallPhase(
     bool isAfterBootstrap,
     IReadOnlyList<NodeSpec> lateWorkers,
@@ -98,7 +100,9 @@ internal sealed class InstallPhase(
             [.. Nodes.Where(node => (node.Layout?.Cpus is not null || ValidatorNodes.Contains(node)) && latest.IsInstalledNow(node.Name))]
         );
 
-    /// <summary>Requests a new plan if these previously unreachable workers turn out to need a config.</summary>
+    /// <summary>
+    /// Throws to request a new plan if these previously unreachable workers need a config change that the approved plan lacks.
+    /// </summary>
     private void ThrowIfConfigOutdated(IEnumerable<NodeSpec> workers)
     {
         var pending = ConfigPlanner.Workers(desired, latest.Snapshot());

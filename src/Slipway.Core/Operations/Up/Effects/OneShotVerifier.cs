@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>Evaluates the conditions that 'up' verifies, once and without waiting.</summary>
-/// <param name="checkups">False if the caller runs the node checkups itself.</param>
+/// <param name="checkups">True to include the node checks of 'slipway doctor'; false if the caller runs them itself.</param>
 internal sealed class OneShotVerifier(Func<PhaseDefinition, Phase> create, bool checkups)
 {
     /// <summary>Descriptions of the conditions that were checked, met or not.</summary>

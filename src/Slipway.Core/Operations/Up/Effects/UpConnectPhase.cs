@@ -18,7 +18,7 @@ internal sealed class UpConnectPhase(RunContext run) : Phase
         var skipped = run.Wanted.LeftOut.Where(node => node.Role == NodeRole.ControlPlane).ToList();
         if (skipped.Count == 0 && run.Wanted.ActiveControlPlanes.Count() != 2)
         {
-            // The rule cannot apply, so there is no need to observe the whole cluster.
+            // DeferralRule cannot apply here, so there is no need to observe the whole cluster.
             return;
         }
 

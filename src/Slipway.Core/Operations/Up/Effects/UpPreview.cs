@@ -14,7 +14,8 @@ internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? En
 
         var isRefusedByFacts = proposal.Refusal is not null;
 
-        // Blank control planes in a cluster that the state directory records are refused before any preflight check or drain.
+        // If the control planes are blank although the state directory records a cluster, that refusal comes before any preflight check or
+        // drain.
         var earlyRefusal = proposal.Refusal ?? BlankClusterAdvice.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot());
         var completed = await ProposalPreview.CompleteAsync(
             readOnly,
@@ -39,7 +40,7 @@ internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? En
     {
         if (TransientFailures.IsTransient(refusal.Reason))
         {
-            // A pipeline retries a plan with unknown parts, but alerts a person for a refused plan.
+            // Report a transient error as an unknown part: a CI pipeline retries such a plan, but alerts an operator for a refused plan.
             var unknown = new UnknownPart(refusal.Node ?? "preflight", refusal.Message);
             return this with { Plan = Plan with { Unknown = [.. Plan.Unknown, unknown] } };
         }

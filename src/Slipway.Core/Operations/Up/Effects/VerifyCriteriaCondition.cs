@@ -21,7 +21,8 @@ internal sealed class VerifyCriteriaCondition(
     private const int MaxListed = 5;
 
     /// <summary>
-    /// The time for a Cilium agent's controllers to retry after a start or reboot. Hubble Relay backs off for up to 144 s.
+    /// How long failed criteria may take to recover. A Cilium agent's controllers retry after a start or reboot, and Hubble Relay backs off
+    /// for up to 144 s.
     /// </summary>
     private static readonly TimeSpan s_recoveryTimeout = TimeSpan.FromMinutes(3);
 

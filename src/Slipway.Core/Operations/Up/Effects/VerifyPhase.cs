@@ -85,7 +85,7 @@ internal sealed class VerifyPhase(
     }
 
     /// <summary>Returns the conditions for a caller that has just gathered all facts, which are not gathered again.</summary>
-    /// <param name="examine">False if the caller runs the node checkups itself.</param>
+    /// <param name="examine">True to include the node checks of 'slipway doctor'; false if the caller runs them itself.</param>
     public Verification VerifyObserved(bool examine)
     {
         var converged = VerifyConverged(_ => Task.FromResult(EvaluateObserved()));

@@ -99,7 +99,10 @@ internal static class FailoverRule
         return new(OutageKind.NoHolder, previousHolder, target, lastVote);
     }
 
-    /// <summary>Chooses the best spare. An open switch's target wins a tie, because the failed holder may be a spare by now.</summary>
+    /// <summary>
+    /// Chooses the best spare. On a tie, the target of an open switch is preferred, because the failed holder may have become a spare
+    /// since.
+    /// </summary>
     public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes, SwitchEntry? last)
     {
         var wanted = last is { Result: not SwitchResult.Failed } && last.IsOpen() ? last.To : null;
@@ -115,7 +118,7 @@ internal static class FailoverRule
 
     public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
-    /// <summary>Checks whether the outage continues: the target sees the chain finalize slots without the holder.</summary>
+    /// <summary>Checks whether the outage continues: the target sees the chain finalize slots, and the holder has not recovered.</summary>
     /// <param name="holderSlot">The slot that the holder reports now; null if it does not respond.</param>
     public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot)
     {
@@ -178,8 +181,8 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks for signs that the presumed holder was not the node that voted. An unreachable node is presumed to be the holder even if it
-    /// was terminated earlier, or was only about to take the identity.
+    /// Checks for signs that the presumed holder was not the node that voted. The presumption can be wrong, because it covers any
+    /// unreachable node, even one that was terminated earlier or was only about to take the identity.
     /// </summary>
     private static bool IsHolderUncertain(string node, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
@@ -195,7 +198,7 @@ internal static class FailoverRule
     /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node, or has yet to do so.</summary>
     public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last)
     {
-        // The signs of a start can remain for months, so they count only while no member can be the holder.
+        // The records of an unfinished start can remain for months, so they count only while no member can be the holder.
         var mayHaveHolder = pair.Voter is not null || Handover.Find(pair).FirstUnseen is not null;
         var isStartOpen = last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
         return !mayHaveHolder && (isStartOpen || pair.EmptiedHolder is not null);

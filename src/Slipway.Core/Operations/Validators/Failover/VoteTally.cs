@@ -12,8 +12,8 @@ internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
 }
 
 /// <summary>
-/// Counts the slots in which a validator did not work. A slot counts only if a client was seen to replay it, so neither a halted chain nor
-/// a disconnected daemon increases a count.
+/// Counts the slots in which a validator did not vote or its replay stalled. A slot counts only if a client was seen to replay it, so
+/// neither a halted chain nor a disconnected daemon increases a count.
 /// </summary>
 internal sealed class VoteTally
 {

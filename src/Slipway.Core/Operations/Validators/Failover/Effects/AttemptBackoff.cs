@@ -22,7 +22,7 @@ internal sealed class AttemptBackoff(TimeProvider time)
         {
             AttemptOutcome.Failed => RetryIntervalSeconds,
 
-            // A pause after the second aborted attempt in a row leaves time to notify the operators.
+            // Wait 15 s after the second aborted attempt in a row, which leaves time to notify the operators.
             AttemptOutcome.BrokenOff when _last?.Result.End == AttemptOutcome.BrokenOff => 15,
             AttemptOutcome.Declined or AttemptOutcome.Reported => 5,
             _ => 0,

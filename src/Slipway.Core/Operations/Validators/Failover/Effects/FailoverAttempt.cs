@@ -73,7 +73,10 @@ internal sealed class FailoverAttempt(
         };
     }
 
-    /// <summary>Checks whether the history ends with an unsuccessful switch that a recovery would close.</summary>
+    /// <summary>
+    /// Checks whether the last switch in the history is still open (unsuccessful and not followed by a recovery), and a recovery would
+    /// close it.
+    /// </summary>
     public async Task<bool> HasOpenSwitchAsync(CancellationToken cancellationToken)
     {
         var last = await FindLastSwitchAsync(cancellationToken);
@@ -106,7 +109,10 @@ internal sealed class FailoverAttempt(
         }
     }
 
-    /// <returns>A remark if the votes have stopped and only a lost term prevents the failover; otherwise null.</returns>
+    /// <returns>
+    /// A remark for the notification if the votes have stopped, and only the missing term (the pair's switch counter) prevents the
+    /// failover; otherwise null.
+    /// </returns>
     private static string? ExplainUnknownHolder(PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
         var knowsNoHolder = last is null && !pair.HasHadHolder;

@@ -54,7 +54,7 @@ internal sealed class FailoverGuard(
         var switching = runSwitch(race.Token);
         if (await InterruptsAsync(AwaitStallAsync(race.Token), switching, race))
         {
-            // Only the target can show that the holder votes again, so fencing must not continue without it.
+            // Only the target can detect that the holder votes again, so fencing must not continue once the target has stalled.
             var reason = $"{outage.Target} tells no new slots";
             throw _hasUnfinishedFence ? CallOffFence(reason) : Unconfirmed(reason);
         }

@@ -5,7 +5,10 @@ namespace Slipway.Core.Failover.Effects;
 /// <summary>Decides when <see cref="VoteWatch"/> observes the whole validator pair, which costs more than its regular polls.</summary>
 internal sealed class ObservationSchedule(TimeProvider time)
 {
-    /// <summary>If no client reports slots, the pair is observed after this long without a vote, only to notify operators.</summary>
+    /// <summary>
+    /// How long without a vote before the pair is observed even though no client reports slots. That observation only serves to notify
+    /// operators.
+    /// </summary>
     private static readonly TimeSpan s_voteTimeout = TimeSpan.FromSeconds(12);
 
     private static readonly TimeSpan s_healthyInterval = TimeSpan.FromSeconds(30);
@@ -41,5 +44,5 @@ internal sealed class ObservationSchedule(TimeProvider time)
     private sealed record Observation(Moment At, ObservationTriggers Triggers);
 }
 
-/// <summary>Values that are cheap to read. A change in any of them makes an observation due.</summary>
+/// <summary>Values that are cheap to read. A change in any of them triggers an observation of the pair.</summary>
 internal sealed record ObservationTriggers(int NodesKeepingUp, bool IsSuspect, bool IsWorking, bool IsLeader, long Term, int Holders);

@@ -3,7 +3,9 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Asks each client of a validator for its <see cref="Pulse"/>, and adds the responses to the tally.</summary>
+/// <summary>
+/// Polls each client of a validator for its newest slot and last vote (a <see cref="Pulse"/>), and adds the responses to the tally.
+/// </summary>
 internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, PolicySpec policies, VoteTally tally, TimeProvider time)
 {
     private const int TimeoutSeconds = 3;

@@ -10,7 +10,8 @@ namespace Slipway.Core.Failover.Effects;
 internal sealed class RecordWatch(Action<ValidatorNotification> notify)
 {
     /// <summary>
-    /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before the term.
+    /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before it stores
+    /// the new term (the pair's switch counter).
     /// </summary>
     private readonly Streak _faultStreak = new(TimeSpan.FromSeconds(3));
 
@@ -38,7 +39,8 @@ internal sealed class RecordWatch(Action<ValidatorNotification> notify)
 
         if (fault.Kind == RecordFaultKind.LostTerm && pair.Term > 0)
         {
-            // Leave an open failover alone: it raises the term when it is closed, by its holder's first vote or by an operator.
+            // Do not repair the term during an open failover. The term is raised when that failover is closed, by the new holder's first
+            // vote or by an operator.
             var last = await new SwitchHistory(readOnly.Kubernetes).FindLastAsync(validator, cancellationToken);
             if (last is not null && last.IsOpenFailoverTo(pair.Voter?.Node))
             {

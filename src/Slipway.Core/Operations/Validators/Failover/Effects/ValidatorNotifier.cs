@@ -19,8 +19,8 @@ internal sealed class ValidatorNotifier(Action<ValidatorNotification> notify, Ti
     private static readonly TimeSpan s_debounce = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The delay for an outage that may not need an operator. Added to the watch's 12 seconds, it notifies operators 30 seconds after the
-    /// last vote.
+    /// The notification delay for an outage that may not need an operator. Together with the 12 s vote timeout of ObservationSchedule,
+    /// operators are notified 30 s after the last vote.
     /// </summary>
     private static readonly TimeSpan s_inDoubtDelay = TimeSpan.FromSeconds(18);
 
@@ -30,12 +30,14 @@ internal sealed class ValidatorNotifier(Action<ValidatorNotification> notify, Ti
     private static readonly TimeSpan s_catchUpDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The delay for a validator that is being started. A start watches for other voters before it assigns the identity, and an interrupted
-    /// start never assigns it.
+    /// The notification delay for a validator that is being started. A start first checks that no other machine votes, which takes time. An
+    /// interrupted start never assigns the identity, so it must be reported eventually.
     /// </summary>
     private static readonly TimeSpan s_startDelay = TimeSpan.FromMinutes(2);
 
-    /// <summary>Needed because a running action reports its steps concurrently with the watch's state reports.</summary>
+    /// <summary>
+    /// Guards the fields below, because a running failover or repair reports its steps concurrently with the watch's state reports.
+    /// </summary>
     private readonly Lock _lock = new();
 
     /// <summary>The announcements of the current failover, so that its retries do not repeat them every minute.</summary>
@@ -54,7 +56,7 @@ internal sealed class ValidatorNotifier(Action<ValidatorNotification> notify, Ti
 
     public bool HasReported => _reportedAt is not null;
 
-    /// <summary>Reports a problem of the daemon itself. A fault of the validator is reported again afterwards.</summary>
+    /// <summary>Reports a problem of the daemon itself. Any current fault of the validator is reported again afterwards.</summary>
     public void ReportDaemonProblem(ValidatorNotification news)
     {
         using var scope = _lock.EnterScope();
@@ -265,6 +267,9 @@ internal sealed record NotificationContext
     /// <summary>True if the pair has no holder yet, because an operator's command is starting the validator.</summary>
     public bool IsBeingStarted { get; init; }
 
-    /// <summary>True if an operator may not be needed: a failover is about to begin, or the daemon only cannot observe the pair.</summary>
+    /// <summary>
+    /// True if an operator may not be needed: a failover is about to begin, or the only known problem is that the daemon cannot observe the
+    /// pair.
+    /// </summary>
     public bool IsInDoubt { get; init; }
 }

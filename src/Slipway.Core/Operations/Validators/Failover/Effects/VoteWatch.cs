@@ -37,7 +37,9 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
     /// </summary>
     private bool _isHistoryClosed;
 
-    /// <summary>Volatile, because a running failover writes this field while the watch reads it.</summary>
+    /// <summary>
+    /// The stage of the current failover. Volatile, because a running failover writes this field while the watch reads it.
+    /// </summary>
     private volatile FailoverStage _failover;
 
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
@@ -157,7 +159,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         }
     }
 
-    /// <summary>Checks whether the tally is still undecided. Observing a dead node takes seconds, and would delay the count.</summary>
+    /// <summary>
+    /// Checks whether more polls are needed to decide if there is an outage. The pair is not observed meanwhile, because observing a dead
+    /// node takes seconds and would delay the count.
+    /// </summary>
     private bool NeedsMorePulses(RequestTime asked)
     {
         if (_tally.IsSuspect)
@@ -238,7 +243,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         {
             if (!IsWorking)
             {
-                // This observation is about the fault already.
+                // The validator had already stopped working when this observation began, so the observation is not out of date.
                 return false;
             }
 
@@ -416,7 +421,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         return FailoverRule.IsBeingStarted(pair, last);
     }
 
-    /// <summary>Decides the condition as 'validator status' does, and adds what only the daemon knows.</summary>
+    /// <summary>Computes the validator's condition as 'validator status' does, and adds what only the daemon knows.</summary>
     private ValidatorCondition DecideCondition(ValidatorSpec validator, ValidatorReport[] reports, bool hasUnreachableNode)
     {
         var outsiders = ListReports().Where(other => reports.All(report => report.Node != other.Node));

@@ -65,7 +65,8 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
     }
 
     /// <summary>
-    /// Observes the pair, and polls meanwhile, because a node that dies during an observation makes it run into timeouts.
+    /// Observes the pair while polling continues. If a node dies during an observation, the polls detect that sooner than the observation's
+    /// timeouts would.
     /// </summary>
     /// <param name="hasStoppedWorkingAsync">Polls once, and returns true if the validator has stopped working.</param>
     /// <returns>Null if the validator has stopped working, which makes the observation out of date.</returns>

@@ -77,8 +77,8 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
             await MarkAsync(target, StopMarks.Emptying, token);
             await pods.RunAsync(target, command, line => log.Remark($"{target.Name}: {PlainText.Escape(line)}"), token);
 
-            // A holder that keeps its role is not marked as emptied. That mark would allow moving it, with its vote history, to another
-            // Solana cluster.
+            // A holder that keeps the staked identity is not marked as emptied, because that mark would allow moving the validator and its
+            // vote history to another Solana cluster.
             await MarkAsync(target, keepsRole ? StopMarks.Stopped : StopMarks.Emptied, token);
         });
     }
@@ -91,8 +91,9 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
         EmptyDisks.FindObstacle(set.Template.Options) ?? "at its next start it downloads a snapshot";
 
     /// <summary>
-    /// Returns true if an emptied holder keeps the staked identity, which is the case during a Solana cluster restart. A client that waits
-    /// for the supermajority cannot take the identity later, and it misses no blocks, because its snapshot is of the newest slot.
+    /// Returns true if a holder keeps the staked identity when its disks are emptied, which is the case during a Solana cluster restart. A
+    /// client that waits for the supermajority cannot be given the identity later. Keeping it is safe, because the snapshot is of the
+    /// newest slot and the client misses no blocks.
     /// </summary>
     /// <param name="wanted">The validator's StatefulSet as the spec defines it.</param>
     /// <exception cref="SlipwayException">The spec has --wait-for-supermajority, but the deployed StatefulSet does not.</exception>

@@ -5,8 +5,8 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Starts stopped validators. Each pod takes its role from its holder record. If the holder's disks were emptied, a switch assigns the
-/// identity again.
+/// Starts stopped validators. Each pod reads from the holder record on its ledger disk whether it starts with the staked identity. If the
+/// holder's disks were emptied, a switch assigns the identity again.
 /// </summary>
 internal sealed class ValidatorStart(
     ICluster kubernetes,

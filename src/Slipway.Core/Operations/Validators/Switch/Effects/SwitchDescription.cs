@@ -78,8 +78,8 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
     }
 
     /// <summary>
-    /// Lists the pods that the run may also have to delete. Two holders make each other exit in turns, so the run may find a holder that
-    /// the plan did not see.
+    /// Describes the pods that the run may also have to delete. Two holders take turns making each other exit, so the run may find a holder
+    /// that was not visible during planning.
     /// </summary>
     private IEnumerable<string> DescribePossibleDeletions()
     {

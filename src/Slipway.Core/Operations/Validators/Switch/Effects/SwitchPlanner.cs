@@ -69,7 +69,7 @@ internal sealed class SwitchPlanner(
         var node = to ?? await defaultTarget.ChooseAsync(pair, cancellationToken);
         if (pair.Voter is { } holder)
         {
-            // A stuck holder takes the identity again instead of waiting for a spare that is down.
+            // If the spare is down, a stuck holder releases the identity and takes it again instead of waiting for the spare.
             var isDefaultTargetDown = to is null && pair.On(node)?.Identity is null;
             var mayStay = holder.Node == node || isDefaultTargetDown;
             if (mayStay && await MustRetakeAsync(pair, cancellationToken))
@@ -114,7 +114,7 @@ internal sealed class SwitchPlanner(
             return true;
         }
 
-        // Without a stored term, the pod waits and starts no client.
+        // If no term (the pair's switch counter) is stored in Kubernetes, the pod waits and starts no client.
         if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodProblemFinder.HasFailedRepeatedly(holder.Pod))
         {
             return false;
@@ -236,7 +236,10 @@ internal sealed class SwitchPlanner(
         };
     }
 
-    /// <summary>Checks whether the target already votes, and all records and the term agree with that.</summary>
+    /// <summary>
+    /// Checks whether the switch has nothing to do: the target already votes, and all holder records and the stored switch counter agree
+    /// with that.
+    /// </summary>
     private static bool IsSettled(PairObservation pair, string target) =>
         pair.Voter?.Node == target
         && pair.Voter == pair.Recorded
