@@ -14,7 +14,10 @@ internal static class StateFolders
 
     private const string Name = ".slipway";
 
-    /// <summary>--state-dir, $SLIPWAY_STATE_DIR, or .slipway beside the spec.</summary>
+    /// <summary>
+    /// Returns the folder from --state-dir or $SLIPWAY_STATE_DIR, or else .slipway next to the spec. A rehearsal's spec always uses
+    /// .slipway.
+    /// </summary>
     public static StateFolder Find(CommandContext context)
     {
         var spec = context.Settings.File is null or "-" ? GlobalOptions.DefaultFile : context.Settings.File;

@@ -53,7 +53,9 @@ internal sealed class AddedProfiles
     /// <summary>Returns the value of the node's key <c>profile</c>; null for none.</summary>
     public string? Choose(DraftNode node) => FindReusable(node)?.Name ?? _drafted.GetValueOrDefault(node)?.Name ?? _requested;
 
-    /// <summary>Returns a message about a worker without reserved CPUs, if a client was requested or a profile fits.</summary>
+    /// <summary>
+    /// Explains why a worker gets no reserved CPUs. Returns null if it gets them, or if no client was requested and no profile fits.
+    /// </summary>
     public string? ExplainMissingLayout(DraftNode node)
     {
         var name = node.Observation.Name;

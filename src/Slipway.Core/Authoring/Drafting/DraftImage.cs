@@ -40,8 +40,8 @@ internal sealed record DraftImage
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];
 
-        // A boot loader's command line can be mistaken for the firmware's arguments. Keep both, because repeating a firmware argument is
-        // harmless.
+        // Do not filter out the firmware's arguments: the list of those may really be the boot loader's command line, and repeating a
+        // firmware argument is harmless.
         var added = ImageLosses.FindAddedArguments(boot with { FirmwareArguments = [] }).ToList();
         // The spec uses the current NIC names, so keep net.ifnames even if it came from the boot loader.
         var naming = added.Where(word => word.StartsWith("net.ifnames=", StringComparison.Ordinal));

@@ -9,7 +9,7 @@ namespace Slipway.Core.Spec.Drafting;
 /// <param name="XdpRefusal">Why a driver would reject the XDP filter; null if no driver is known to reject it.</param>
 internal sealed record DraftNic(string Description, int? MostQueues, string? XdpRefusal)
 {
-    /// <summary>The CPU that handles a queue's interrupt cannot feed many more CPUs than this through RPS.</summary>
+    /// <summary>The maximum number of RPS CPUs. The CPU that handles a queue's interrupt cannot keep many more CPUs busy.</summary>
     private const int MaxRpsCpus = 4;
 
     /// <param name="mtu">The MTU that the draft gives the interface.</param>

@@ -10,8 +10,8 @@ public static class DraftOperators
 {
     /// <summary>
     /// Returns the CIDR to allow. A private address expands to its whole network, because DHCP leases change. A public IPv4 address is used
-    /// alone, because its neighbours are untrusted. An IPv6 address expands to its /64, within which a computer changes its address daily
-    /// (RFC 8981).
+    /// alone, because its neighbours are untrusted. An IPv6 address expands to its network if the prefix is /64 or longer, because a
+    /// computer changes its address daily within that network (RFC 8981).
     /// </summary>
     /// <param name="prefix">The prefix length of the source's network; null if unknown.</param>
     /// <returns>Null if there is NAT between the source and the machine, so that the machine sees a different address.</returns>

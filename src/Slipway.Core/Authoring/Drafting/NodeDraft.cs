@@ -10,7 +10,7 @@ namespace Slipway.Core.Spec.Drafting;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeDraft
 {
-    /// <summary>The nodes as items of the list <c>nodes</c>, with the dash in column 3.</summary>
+    /// <summary>Writes the nodes as YAML items of the list <c>nodes</c>, with the dash in column 3.</summary>
     /// <param name="spec">The spec that the nodes are added to.</param>
     /// <param name="profile">The name of the nodes' profile; null for no profile.</param>
     public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile) =>

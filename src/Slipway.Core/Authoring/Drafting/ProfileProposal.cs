@@ -17,7 +17,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     private string? XdpRefusal { get; init; }
 
     /// <summary>
-    /// Machines with different NUMA node counts get separate profiles, because their NICs may be local to different CPUs.
+    /// The machine's NUMA node count. It is part of the record's equality, so that machines with different counts get separate profiles:
+    /// their NICs may be local to different CPUs.
     /// </summary>
     public int NumaNodeCount { get; private init; }
 

@@ -20,7 +20,8 @@ public static class SpecWriter
     private static readonly string[] s_serviceRanges = [NetworkSpec.DefaultServiceCidr, "172.31.0.0/16", "100.96.0.0/12"];
 
     /// <summary>
-    /// A YAML text that <see cref="SpecReader"/> reads without errors when the draft has an odd number of control planes.
+    /// Returns the text of the cluster.yaml. <see cref="SpecReader"/> reads it without errors if the draft has an odd number of control
+    /// planes.
     /// </summary>
     public static string Write(SpecDraft draft)
     {
@@ -85,7 +86,9 @@ public static class SpecWriter
     }
 
     /// <summary>Lists the commands that turn the draft into a cluster.</summary>
-    /// <param name="needsRegistry">True if 'up' could not build and send the installer of a validator node.</param>
+    /// <param name="needsRegistry">
+    /// True if 'up' cannot send a validator node its installer directly, so that the installer must be pushed to a registry.
+    /// </param>
     internal static IReadOnlyList<string> ListNextCommands(SpecDraft draft, bool needsRegistry)
     {
         var up = draft.Validator is null ? "slipway up" : "slipway up --identity FILE";

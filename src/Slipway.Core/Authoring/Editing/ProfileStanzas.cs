@@ -30,7 +30,7 @@ internal static class ProfileStanzas
             case YamlMappingNode { Style: MappingStyle.Flow } profiles:
                 return SpecText.AddEntry(text, profiles, WriteOnOneLine((YamlMappingNode)Load(file, stanza)![Key]));
             case YamlMappingNode profiles:
-                // Insert the new entries first, because the end of the last entry is unknown if that entry is an alias.
+                // Insert the new entries before the existing ones, because the end of the last entry is unknown if that entry is an alias.
                 var indent = new string(' ', (int)profiles.Children.Keys.First().Start.Column - 1);
                 var key = root.Children.Keys.First(key => key.Text() == Key);
                 var lines = entries.Select(line => $"{indent}{line[2..]}\n");

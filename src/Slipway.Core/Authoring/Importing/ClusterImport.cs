@@ -162,8 +162,8 @@ public static class ClusterImport
     /// <summary>Uses the spec keys for links and for the virtual IP if they are valid and reduce the need for config patches.</summary>
     private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
-        // The host policy allows DHCP for a validator whose spec entry has no interface, regardless of its patches. Omit the key to keep
-        // that rule.
+        // Slipway's host policy allows DHCP on a validator node that has no 'interface' key, regardless of its patches. The running policy
+        // allows DHCP, so omit the key to leave that policy unchanged.
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
         if (new LivePolicies(cluster.Cluster).AllowsDhcp && !validators.Exists(node => node.Network.Links.Any(link => link.UsesDhcp)))
         {
@@ -194,7 +194,7 @@ public static class ClusterImport
     private static Dictionary<string, string> Profiles(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
-        // No node's config depends on the clients of others, so one spec for each client is enough for all nodes.
+        // A node's config does not depend on the other nodes' clients, so one trial spec per client covers all nodes.
         var configs = s_clients.ToDictionary(
             client => client,
             client => new ImportedConfigs(
@@ -235,8 +235,8 @@ public static class ClusterImport
                 continue;
             }
 
-            // Recompute each node's own patches, because merging two partial patches in Talos does not always equal merging the whole
-            // patch.
+            // Recompute each node's remaining patches on top of the shared ones. In Talos, applying a patch in two parts does not always
+            // give the same result as applying it whole.
             var rests = nodes.Select(node => configs.FindPatches(node, [.. shared[node.Name], .. common])).ToList();
             if (!rests.Contains(null))
             {

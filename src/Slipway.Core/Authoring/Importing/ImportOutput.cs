@@ -76,7 +76,7 @@ internal sealed class ImportOutput
     /// <summary>The origin of each patch that is a filled-in template, by the patch's path.</summary>
     public Dictionary<string, PatchTemplate> Templates { get; } = [];
 
-    /// <summary>The key under 'patches' at which a shared patch belongs, by its path.</summary>
+    /// <summary>For each shared patch, by path: the key under 'patches' that lists it.</summary>
     public Dictionary<string, string> PatchGroups { get; } = [];
 
     /// <summary>The imported tool's variable files in plain text. Later files override earlier files.</summary>

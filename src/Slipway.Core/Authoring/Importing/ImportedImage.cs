@@ -22,7 +22,10 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
         init;
     }
 
-    /// <summary>True if the node runs the XDP filter. Without a named installer, 'up' then builds one from what the spec lists.</summary>
+    /// <summary>
+    /// True if the node runs the XDP filter. If the spec names no installer for such a node, 'up' builds an installer from the listed
+    /// extensions and kernel arguments.
+    /// </summary>
     private bool HasFilter { get; init; }
 
     public static ImportedImage OfRunning(string? installer, BootObservation? boot) =>
@@ -93,8 +96,8 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
     /// <param name="allSecureBoot">True if the spec sets talos.secureBoot.</param>
     public YamlMappingNode? Write(string? ownVersion, bool allSecureBoot = false)
     {
-        // Without a named installer, listing the contents would select a different image. Contents that the spec cannot express are
-        // omitted; an upgrade that would lose them is refused.
+        // A node with neither a named installer nor the XDP filter uses the default installer, and listing its contents would select a
+        // different image. Contents that the spec cannot express are omitted; an upgrade that would lose them is refused.
         var content = (Installer is null && !HasFilter ? null : Content) ?? Schematic.Empty;
         var arguments = content.KernelArguments.Where(word =>
             LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>The stanza of each node in an imported spec.</summary>
+/// <summary>Writes each node's entry in an imported spec.</summary>
 /// <param name="talos">The cluster's Talos version.</param>
 /// <param name="mtu">The cluster's MTU.</param>
 internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, ReleaseVersion talos, int mtu)
@@ -18,7 +18,9 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
 
     private readonly UniqueIdentifiers _marks = new(cluster.Nodes.Select(node => new[] { node.Seen.Uuid }));
 
-    /// <summary>Virtual disks often have the same serial number in every machine.</summary>
+    /// <summary>
+    /// Finds the disk identifiers that are unique in the cluster. Virtual disks often have the same serial number in every machine.
+    /// </summary>
     private readonly UniqueIdentifiers _disks = new(
         cluster.Nodes.Select(node => node.Seen.Disks.SelectMany(disk => new[] { disk.Serial, disk.Wwid }))
     );
@@ -83,7 +85,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
             DiskExpression.Read(node.Read.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")),
             ("serial", Exact(node.Read.Text(Legacy, "machine.install.diskSelector.serial"))),
             ("wwid", Exact(node.Read.Text(Legacy, "machine.install.diskSelector.wwid"))),
-            // Talos ignores the device where there is a selector.
+            // Talos ignores machine.install.disk if a diskSelector is set.
             (
                 "disk",
                 node.Read.Find(Legacy, "machine.install.diskSelector") is null

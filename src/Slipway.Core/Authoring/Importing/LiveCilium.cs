@@ -47,7 +47,9 @@ internal sealed class LiveCilium(JsonObject values)
         return ReleaseVersion.TryParse(suffix, out var version) ? version : null;
     }
 
-    /// <summary>True when Slipway's own values add nothing to the release, as in one that Slipway installed.</summary>
+    /// <summary>
+    /// True if the release already sets every Helm value that Slipway would generate, as it does if Slipway installed it.
+    /// </summary>
     public static bool HasAllValuesOf(ClusterSpec spec, ReleaseObservation release) =>
         CiliumPlanner.FindValueChanges(release.Values, CiliumValues.For(spec)).All(change => change.Kind != ChangeKind.Added);
 

@@ -87,7 +87,7 @@ public sealed record LiveNode(NodeObservation Seen, string Address, string? Regi
 
     public NodeRole Role => Seen.MachineType == "worker" ? NodeRole.Worker : NodeRole.ControlPlane;
 
-    /// <summary>Its hostname without the domain, whether the config, DHCP or Talos chose it.</summary>
+    /// <summary>The node's hostname without the domain, whether the config, DHCP or Talos chose the hostname.</summary>
     public string Name => Hostnames.NodeName(Settings.Hostname ?? Seen.Hostname ?? Registered ?? $"talos-{Address.Replace('.', '-')}");
 
     /// <summary>Returns a copy that parses the config again. A 'with' expression would keep the cached config.</summary>

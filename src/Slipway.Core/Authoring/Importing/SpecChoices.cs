@@ -17,10 +17,10 @@ internal sealed record SpecChoices
     /// <summary>True if network.virtualIP sets the control planes' virtual IP; false if a patch does.</summary>
     public bool HasVirtualIp { get; init; }
 
-    /// <summary>True for a release that lacks values which Slipway would add.</summary>
+    /// <summary>True if the Cilium release lacks Helm values that Slipway would add, so the spec sets cilium.defaults to 'chart'.</summary>
     public bool HasChartDefaults { get; init; }
 
-    /// <summary>Paths of patches by <c>all</c>, a role, or <see cref="NodeKey"/>.</summary>
+    /// <summary>The paths of the patch files, keyed by <c>all</c>, a role, or <see cref="NodeKey"/>.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Patches { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
     /// <summary>The chart values that differ from those that Slipway generates.</summary>

@@ -36,7 +36,9 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ? only
             : null;
 
-    /// <summary>The networks of etcd, unless they follow from the nodes' private interfaces.</summary>
+    /// <summary>
+    /// The value of network.privateCIDRs: etcd's subnets. Null if there are none, or if they follow from the nodes' private interfaces.
+    /// </summary>
     private YamlSequenceNode? PrivateCidrs =>
         _lead.Network.Settings.EtcdSubnets is { Count: > 0 } subnets
         && !cluster.Nodes.All(node =>
@@ -151,7 +153,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
     private bool HasClassicConfigs =>
         cluster.Nodes.All(node => node.Read.Find(ConfigDocument.LegacyKind, "cluster.controlPlane") is not null);
 
-    /// <summary>True if all nodes have the host firewall. By default only validators have it.</summary>
+    /// <summary>True if all nodes have Slipway's rules for the Talos firewall. By default only validator nodes have them.</summary>
     private bool HasFirewall => cluster.Nodes.All(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
 
     /// <summary>The smallest MTU of the links for the cluster's own traffic.</summary>

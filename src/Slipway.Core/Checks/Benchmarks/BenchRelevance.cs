@@ -6,7 +6,9 @@ internal static class BenchRelevance
     /// <summary>Maximum age of a measurement, because Slipway cannot detect changes to switches and cables.</summary>
     private const int MaxDays = 30;
 
-    /// <summary>Chooses the newest run between two nodes of the spec that include a validator node, or else the newest run.</summary>
+    /// <summary>
+    /// Chooses the newest run between two different nodes of the spec, at least one of them a validator node; or else the newest run.
+    /// </summary>
     /// <param name="runs">Oldest first.</param>
     public static NetworkBenchReport? Choose(ClusterSpec spec, IReadOnlyList<NetworkBenchReport> runs) =>
         runs.OrderBy(run => FindWrongNodes(spec, run) is null).LastOrDefault();

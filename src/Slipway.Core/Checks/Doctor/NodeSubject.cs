@@ -9,7 +9,10 @@ namespace Slipway.Core.Doctor;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSubject
 {
-    /// <summary>Keyed by the config, because a 'with' copy would keep an instance field even when it replaces the observation.</summary>
+    /// <summary>
+    /// The cache of parsed configs for <see cref="LiveIntent"/>. It is not an instance field, because a 'with' copy would keep the cached
+    /// value even when it replaces the observation.
+    /// </summary>
     private static readonly ConditionalWeakTable<Sensitive, NodeIntent> s_liveIntents = [];
 
     /// <summary>The spec; null if the node is checked without one.</summary>

@@ -32,8 +32,8 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
             Add($"only the last {Describe(covered)} of {Describe(asked)} are covered: {cause}", isCaveat: isYoung);
         }
 
-        // The wanted samples have the usage label "events" (Cilium: pkg/maps/ratelimitmap). Ring buffer losses are ignored, because they
-        // affect only a slow reader.
+        // Count the events that Cilium's rate limit discarded, which have the usage label "events" (Cilium: pkg/maps/ratelimitmap). Ring
+        // buffer losses are ignored, because they affect only a slow reader.
         var limited = Sum(answers.RateLimited, sample => sample.Label("usage") != "icmpv6");
         limited ??= values.Integer("bpf/events/default/rateLimit") > 0 ? null : 0;
         var lost = Sum(answers.Lost, sample => sample.Label("source") != "hubble_ring_buffer");
@@ -77,7 +77,9 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
 }
 
 /// <summary>One agent's responses about its recorded flows.</summary>
-/// <param name="Reach">The limit of the source; null if it has all flows since the agent started, or all that were requested.</param>
+/// <param name="Reach">
+/// How far back the log or buffer reaches; null if it has all flows since the agent started, or all that were requested.
+/// </param>
 internal sealed record FlowAnswers(
     string Node,
     string Source,
@@ -95,7 +97,7 @@ internal sealed record FlowReach(TimeSpan Span, string Cause)
 
 /// <summary>A reason why refused packets of a node may be missing.</summary>
 /// <param name="IsCaveat">
-/// True for a gap that is common and long-lasting on healthy nodes: a recently started agent, or event losses of unknown age.
+/// True for a minor gap that can persist on a healthy node: a recently started agent, event losses of unknown age, or unreadable log lines.
 /// </param>
 internal sealed record FlowGap(string Node, string Text, bool IsCaveat = false)
 {

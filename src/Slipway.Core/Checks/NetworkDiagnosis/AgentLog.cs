@@ -8,7 +8,9 @@ namespace Slipway.Core.Troubles;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class AgentLog
 {
-    /// <summary>Kernel logs inside an error can be long; the cause comes first.</summary>
+    /// <summary>
+    /// The number of characters of a log line that are searched. An error can embed a long kernel log, but the cause comes first.
+    /// </summary>
     private const int LongestLine = 16 * 1024;
 
     private const int LongestQuote = 300;

@@ -27,7 +27,9 @@ public static class ChangeRefusals
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         [.. FindAll(desired, observed).Where(refusal => IsInScope(desired, refusal) || Spreads(refusal, desired, observed))];
 
-    /// <summary>A run refuses only changes within its scope.</summary>
+    /// <summary>
+    /// True if the refusal concerns something that this run may change. A run for selected nodes ignores all other refusals.
+    /// </summary>
     private static bool IsInScope(DesiredState desired, ChangeRefusal refusal)
     {
         if (desired.Scope is null)
@@ -88,7 +90,10 @@ public static class ChangeRefusals
             .. Removed(desired, observed),
         ];
 
-    /// <summary>An even number of control planes is accepted only until a lost one is replaced, never for a new cluster.</summary>
+    /// <summary>
+    /// Refuses an even number of control planes in a new cluster. A running cluster may have an even number until a lost control plane is
+    /// replaced.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> EvenControlPlanes(DesiredState desired, ObservedState observed)
     {
         var count = desired.Spec.ControlPlanes.Count();

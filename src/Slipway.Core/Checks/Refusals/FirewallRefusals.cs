@@ -29,7 +29,8 @@ internal static class FirewallRefusals
     {
         var peers = ListPeersOutsideSpec(desired, observed);
 
-        // Only warn if the firewall is already closed: a new cluster may get its firewall before these addresses are known.
+        // An address that is already blocked causes only a warning, because a new cluster may get its firewall before these addresses are
+        // known.
         var closed = FindClosed(desired, observed, peers.FindAll(peer => !peer.MayBeCutOff)).Where(one => one.IsClosedNow);
         var closing = FindClosed(desired, observed, peers.FindAll(peer => peer.MayBeCutOff)).Where(one => !one.IsClosedNow);
         return from one in closed.Concat(closing)
@@ -178,7 +179,9 @@ internal static class FirewallRefusals
 
     private sealed record Peer(string Name, string Address, bool IsEtcd, NextStep Step)
     {
-        /// <summary>True for a machine that Kubernetes considers lost. Blocking it causes only a warning in the plan.</summary>
+        /// <summary>
+        /// True if blocking this peer causes only a warning instead of a refusal. Set for machines that Kubernetes considers lost.
+        /// </summary>
         public bool MayBeCutOff { get; init; }
 
         public string Description => $"{Name}, which has the address {Address} in {(IsEtcd ? "etcd" : "Kubernetes")}";

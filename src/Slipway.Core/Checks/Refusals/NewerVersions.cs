@@ -23,7 +23,8 @@ internal static class NewerVersions
             }
         }
 
-        // For known versions, this mismatch is a spec error instead. An unknown newer Talos is checked by the node's dry run.
+        // Check that Talos supports the newer Kubernetes version; for known Kubernetes versions, spec validation checks this. A Talos
+        // version that Slipway does not know is left to the node's dry run.
         foreach (var talos in table.Kubernetes.IsNewer(spec.Kubernetes) ? spec.Nodes.Select(spec.TalosOf).Distinct() : [])
         {
             if (TalosRelease.ForVersion(talos) is { } release && !release.Supports(spec.Kubernetes))

@@ -63,9 +63,9 @@ internal static class PolicyRefusals
     }
 
     /// <summary>
-    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restrict Jupiter's DNS names again, and then wait in
-    /// vain for the agents, which leave audit mode only on a restart. It must not restart them, because an operator chose audit mode
-    /// deliberately. A run for selected nodes touches none of this.
+    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restrict Jupiter's DNS names again. It would then wait
+    /// in vain for the Cilium agents, which leave audit mode only on a restart, and restarting them would undo the operator's choice. A run
+    /// for selected nodes is not affected.
     /// </summary>
     private static ChangeRefusal? SwitchedToAudit(DesiredState desired, ObservedState observed) =>
         desired.Scope is null && !desired.EndsAuditSwitch && observed.Cluster.SwitchedToAudit is { Count: > 0 } nodes

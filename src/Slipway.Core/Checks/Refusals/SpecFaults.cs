@@ -6,8 +6,8 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Makes an error in the spec block only the changes that it affects. A part of the cluster that could not be observed is assumed to
-/// change.
+/// Finds the spec errors that affect this run's changes, so that an error blocks only those changes. A part of the cluster that could not
+/// be observed is assumed to change.
 /// </summary>
 internal static class SpecFaults
 {
@@ -27,7 +27,10 @@ internal static class SpecFaults
             fault.Hint ?? "correct it in the spec"
         );
 
-    /// <summary>Fails 'up' and 'plan' like any other spec error. An error in Cilium's values causes a refusal instead.</summary>
+    /// <summary>
+    /// Throws if a spec error affects the plan, so that 'up' and 'plan' fail as for any invalid spec. An error in Cilium's values causes a
+    /// refusal instead.
+    /// </summary>
     /// <exception cref="BadInputException">The plan has a change that a spec error affects.</exception>
     public static void ThrowIfConcerned(DesiredState desired, ObservedState observed)
     {
@@ -44,8 +47,8 @@ internal static class SpecFaults
             return [];
         }
 
-        // Skip configs in a run of selected steps. It is a repair, or an install whose changes were checked while the node was still
-        // running.
+        // Ignore config changes in a run that is limited to selected steps. Such a run is a repair, or a reinstall whose changes were
+        // already checked while the node was running.
         List<PlannedAction> configs = desired.Steps is null
             ? [.. ConfigPlanner.ControlPlanes(desired, observed), .. ConfigPlanner.Workers(desired, observed)]
             : [];

@@ -35,7 +35,7 @@ internal static class TaintRefusals
             var isManaged = set.Pair is not null;
             if (isManaged && IsInSpec(node, taint) && !evicts)
             {
-                // The run gives the StatefulSet the toleration first.
+                // The run adds the toleration to the StatefulSet before it applies the taint.
                 continue;
             }
 
@@ -76,7 +76,7 @@ internal static class TaintRefusals
         }
     }
 
-    /// <summary>A generated manifest tolerates only the taints that the spec lists for the node.</summary>
+    /// <summary>True if the spec lists the taint for the node. A generated validator manifest tolerates only those taints.</summary>
     private static bool IsInSpec(NodeSpec node, NodeTaint taint) =>
         node.Taints.Any(named => NodeTaint.Parse(named.Key, named.Value) == taint);
 }

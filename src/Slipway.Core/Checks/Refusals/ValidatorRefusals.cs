@@ -214,7 +214,8 @@ internal static class ValidatorRefusals
             var next = Wanted.Template.Ledger;
             var hasHolder = set.Pair.Voter is not null || set.Pair.Recorded is not null;
 
-            // A stopped validator's holder record cannot be read, so only the pair's term shows that there has been a holder.
+            // A stopped validator's holder record cannot be read. Use the pair's switch counter instead, which shows whether any node has
+            // held the staked identity.
             var mayHaveHolder = hasHolder || (member.IsStopped && set.Pair.HasHadHolder);
             if (Validator.VoteAccount is null || ledger == next || !mayHaveHolder)
             {

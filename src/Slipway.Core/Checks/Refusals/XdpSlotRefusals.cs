@@ -4,8 +4,8 @@ using Slipway.Core.Layouts;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses to let the filter take a free XDP slot unless the spec sets xdpSlot explicitly. A validator with zero copy cannot start while
-/// the filter holds the slot, and this shows only at the node's next boot.
+/// Refuses to let the XDP filter take a NIC's XDP slot that it currently leaves free, unless the spec sets xdpSlot explicitly. A validator
+/// with zero copy cannot start while the filter holds the slot, and this shows only at the node's next boot.
 /// </summary>
 internal static partial class XdpSlotRefusals
 {

@@ -6,7 +6,7 @@ namespace Slipway.Core.Verdicts;
 /// <param name="findRefusals">Returns the reasons why a command would be refused, in the order in which they must be fixed.</param>
 internal sealed class AdviceCheck(Func<AdvisedCommand, IReadOnlyList<ChangeRefusal>> findRefusals)
 {
-    /// <summary>Creates a check for a view that knows only the refusals of its own plan.</summary>
+    /// <summary>Creates a check that knows only the refusals in the given plan, which apply to a full 'up'.</summary>
     public static AdviceCheck ForPlan(Plan plan) => new(command => command.IsFullUp ? plan.Refusals : []);
 
     /// <summary>Returns a check that delegates to <paramref name="other"/> for a full 'up', which may first edit the spec.</summary>

@@ -6,7 +6,7 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Verdicts;
 
-/// <summary>The input of a cluster verdict. A view leaves the facts that it did not query empty.</summary>
+/// <summary>The input of a cluster verdict. A caller leaves empty the facts that it did not query.</summary>
 internal sealed record VerdictFacts(string Cluster)
 {
     public IReadOnlyList<NodeCondition> Nodes { get; init; } = [];
@@ -23,7 +23,7 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>True if the API is unreachable because the secrets file lacks its CA. 'up' then refuses the pending changes.</summary>
     public bool HasOtherKubernetesCa { get; init; }
 
-    /// <summary>The check for suggested commands; null for a view that knows only the refusals in <see cref="Pending"/>.</summary>
+    /// <summary>The check for suggested commands; null to check them only against the refusals in <see cref="Pending"/>.</summary>
     public AdviceCheck? AdviceCheck { get; init; }
 
     /// <summary>The advice for a cluster without Cilium; null if Cilium is installed, or if that is unknown.</summary>
@@ -137,7 +137,10 @@ internal sealed class ClusterVerdict
 
     private static string Describe(UnknownPart part) => $"{part}" == part.Reason ? part.Reason : $"could not check {part}";
 
-    /// <summary>A spare that is starting or catching up needs no action, so it ranks below a node that needs an operator.</summary>
+    /// <summary>
+    /// Returns a finding's sort key. A spare validator that is starting or catching up needs no action, so it ranks below a node that needs
+    /// an operator.
+    /// </summary>
     private static (FindingKind Level, int PlaceInLevel) GetRank(ClusterFinding finding)
     {
         var isAwaitingSpare = finding is { Kind: FindingKind.NoSpare, Step.Manual: ManualStep.Wait };
@@ -200,7 +203,10 @@ internal sealed class ClusterVerdict
         };
     }
 
-    /// <summary>Prefers the fix of a problem on the validator's node, such as a failed volume, to waiting or reading its log.</summary>
+    /// <summary>
+    /// Chooses the next step for a validator's fault. If the fault only suggests waiting or reading the log, prefers the fix of a problem
+    /// on the validator's node, such as a failed volume.
+    /// </summary>
     private NextStep ChooseStep(Advice fault, IReadOnlyCollection<string> nodes)
     {
         var hasNoFix = fault.Step.Manual is ManualStep.Wait || nodes.Any(node => fault.Step.Command == AdvisedCommand.ValidatorLogs(node));
@@ -214,8 +220,8 @@ internal sealed class ClusterVerdict
     }
 
     /// <summary>
-    /// Makes advice to run 'up' correct a failed image first. Any full 'up' would repeat the failed upgrade, which can overwrite the
-    /// working system.
+    /// If a finding suggests a full 'up' while an upgrade has failed, adds a step that corrects the image first. Otherwise 'up' would
+    /// repeat the failed upgrade, which can overwrite the working system.
     /// </summary>
     private ClusterFinding AvoidFailedImage(ClusterFinding finding)
     {
@@ -367,7 +373,10 @@ internal sealed class ClusterVerdict
         }
     }
 
-    /// <summary>Reports the filters that a pending upgrade installs. Without a pending change, an unmet condition reports them.</summary>
+    /// <summary>
+    /// Reports the nodes that lack the XDP filter while changes are pending. Without pending changes, the plan already reports them as an
+    /// unmet condition.
+    /// </summary>
     private IEnumerable<ClusterFinding> FindMissingFilters(List<PlannedAction> actions)
     {
         var nodes = _facts.MissingFilters.Where(node => !ExplainsNode(node)).ToList();

@@ -13,7 +13,7 @@ public sealed record ClusterAnswers
     /// <summary>The results of each node, in the order of the spec.</summary>
     public required IReadOnlyList<NodeAnswers> Nodes { get; init; }
 
-    /// <summary>Pending changes and unmet conditions of the phases of a day-0 run.</summary>
+    /// <summary>The pending changes and unmet conditions of the phases that create a cluster.</summary>
     public Answer<Plan> Pending { get; init; } = Answer.NotAsked<Plan>();
 
     public Answer<ReleaseObservation> Release { get; init; } = Answer.NotAsked<ReleaseObservation>();
@@ -43,8 +43,8 @@ public sealed record ClusterAnswers
     public Answer<string> HubbleUi { get; init; } = Answer.NotAsked<string>();
 
     /// <summary>
-    /// True if pods may be missing for a reason that a run cannot fix: their node was skipped, they are waiting for an untainted node, or
-    /// they were scaled down manually.
+    /// True if Cilium's pods may be missing for a reason that a run cannot fix: a node is not ready, no untainted node can run them, or
+    /// Cilium's objects were edited manually.
     /// </summary>
     internal bool MayLackPods { get; init; }
 

@@ -28,7 +28,7 @@ public sealed record EvidenceLine
     public required IReadOnlyList<Proof> Proofs { get; init; }
 }
 
-/// <summary>The outcome of a criterion, in order of precedence: among a criterion's proofs, the last value wins.</summary>
+/// <summary>The outcome of a criterion, in rising order of precedence. A criterion gets the highest outcome among its proofs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EvidenceOutcome
 {

@@ -33,7 +33,7 @@ public sealed record EvidenceReport
     [JsonInclude]
     internal IReadOnlyList<SuccessLine> Success => [.. SuccessCriteria.All.Select(criterion => criterion.Evaluate(Lines))];
 
-    /// <summary>Includes the criteria that are only configured.</summary>
+    /// <summary>The number of proven criteria, including those that are supported only by settings.</summary>
     public int Proven => Count(EvidenceOutcome.Proven);
 
     [JsonInclude]
@@ -43,7 +43,7 @@ public sealed record EvidenceReport
 
     public int Unknown => Count(EvidenceOutcome.Unknown);
 
-    /// <summary>Includes <see cref="Skipped"/>.</summary>
+    /// <summary>The number of criteria that do not apply, including <see cref="Skipped"/>.</summary>
     public int NotApplicable => Count(EvidenceOutcome.NotApplicable);
 
     public int Skipped => Lines.Count(line => line.Skipped);

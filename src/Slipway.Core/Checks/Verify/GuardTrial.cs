@@ -7,20 +7,23 @@ using Slipway.Core.Probes;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A load test of one node's XDP filter. In guard mode, a pod on the node causes packet loss to arm the guard, while a pod on another node
-/// sends the load of the <see cref="PriorityTrial"/>. If that load would be unsafe, the pod instead exceeds the unknown senders' rate limit
-/// for new RPC connections, the only limit that is low on every node.
+/// A load test of one node's XDP filter. A pod on another node sends the UDP load of the <see cref="PriorityTrial"/>. If that load would be
+/// unsafe, the pod instead opens RPC connections faster than unknown senders may; that is the only rate limit that is low on every node. In
+/// guard mode the filter enforces rate limits only once packet loss has armed it, so a second pod causes such loss on the node.
 /// </summary>
 /// <param name="Sent">Connections that the test pod opened; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
 {
-    /// <summary>Twice the default rate limit for unknown senders.</summary>
+    /// <summary>The rate at which the test pod opens RPC connections: twice the default rate limit for unknown senders.</summary>
     private const int ConnectionsPerSecond = 6000;
 
-    /// <summary>Just long enough to arm the guard, because each connection that passes causes a Cilium event.</summary>
+    /// <summary>
+    /// How long the test pod opens RPC connections. This is just long enough to arm the guard, because each connection that passes causes a
+    /// Cilium event.
+    /// </summary>
     private const int KnockSeconds = 3;
 
-    /// <summary>The duration of the load. The guard stays armed for 10 seconds.</summary>
+    /// <summary>The duration of the UDP load. It is shorter than the 10 seconds for which the guard stays armed.</summary>
     public const int Seconds = 5;
 
     public const string Status = "'slipway xdp status' and the agent's log show why";
@@ -83,7 +86,8 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var seen = Count(IsTestTraffic);
         var dropped = Count(counter => IsTestTraffic(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
 
-        // Only the datagram load adapts to the active rate limits. Agents before 0.7.0 raise the RPC limit when the stake table is stale.
+        // The connection test uses a fixed rate, which may be below a raised limit. The spec can raise the RPC limit, and agents before
+        // 0.7.0 raise it when the stake table is stale.
         var hasRaisedLimit = hasOwnLimits || Before is { LimitsWithoutStake: false, Stake.Stale: not null };
         var mayBeWithinLimit = hasRaisedLimit || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
         if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)

@@ -19,8 +19,8 @@ internal static class PriorityTrial
     private const int MaxPerSecond = 100_000;
 
     /// <summary>
-    /// Extra packets per second, so that the filter rejects enough to detect a flood. Twice a configured per-source limit may be far below
-    /// the shared rate limit.
+    /// Extra packets per second for a hard per-source limit, so that the filter rejects enough packets to detect a flood. Twice that limit
+    /// alone may be far below the shared rate limit.
     /// </summary>
     private const int FloodMargin = 10_000;
 

@@ -6,18 +6,24 @@ internal sealed record ProbePlacement
     /// <summary>The first node whose RPC port is tested.</summary>
     public required NodeSpec RpcTarget { get; init; }
 
-    /// <summary>Tests DNS, Services and egress. Prefers a validator node, whose firewalls can cut off its own pods.</summary>
+    /// <summary>
+    /// The node of the pod that tests DNS, Services and egress. A validator node is preferred, because its firewalls can cut off its own
+    /// pods.
+    /// </summary>
     public required NodeSpec Client { get; init; }
 
     /// <summary>
-    /// The pod that the client connects to. It shares the client's node only in a single-node cluster, because local traffic does not test
-    /// the network.
+    /// The node of the pod that the client connects to. It is the client's node only in a single-node cluster, because local traffic does
+    /// not test the network.
     /// </summary>
     public required NodeSpec Server { get; init; }
 
     public required NodeSpec Jupiter { get; init; }
 
-    /// <summary>Makes the connections that policies must deny. Avoids validator nodes, so that the packets arrive through a NIC.</summary>
+    /// <summary>
+    /// The node of the pod that makes the connections that policies must deny. Validator nodes are avoided, so that the packets reach them
+    /// through a NIC.
+    /// </summary>
     public required NodeSpec Outsider { get; init; }
 
     /// <summary>A healthy node other than <see cref="Client"/> and <see cref="Server"/>; null if there is none.</summary>

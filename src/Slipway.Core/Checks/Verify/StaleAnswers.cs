@@ -5,7 +5,7 @@ namespace Slipway.Core.Evidence;
 /// </summary>
 internal static class StaleAnswers
 {
-    /// <summary>Hubble's relay backs off for up to 144 s.</summary>
+    /// <summary>How long Hubble Relay may take to reconnect to a restarted agent. It backs off for up to 144 s.</summary>
     private static readonly TimeSpan s_reconnecting = TimeSpan.FromMinutes(3);
 
     /// <returns>

@@ -85,7 +85,9 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
 /// <param name="DecidedBy">Ids of the lines from which the outcome follows.</param>
 internal sealed record SuccessLine(string Id, string Asked, SuccessOutcome Outcome, IReadOnlyList<string> DecidedBy);
 
-/// <summary>The outcome of a success criterion, in order of precedence: if its lines differ, the last value wins.</summary>
+/// <summary>
+/// The outcome of a success criterion, in rising order of precedence. A criterion gets the highest outcome among its lines.
+/// </summary>
 internal enum SuccessOutcome
 {
     Proven,

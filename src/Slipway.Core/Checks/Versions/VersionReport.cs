@@ -53,7 +53,10 @@ internal sealed record VersionReport(
         );
     }
 
-    /// <summary>A Cilium that is not installed needs no upgrade, and must not hold back the other products.</summary>
+    /// <summary>
+    /// Returns the spec with the newest Cilium version, for a cluster without Cilium. A Cilium that is not installed needs no upgrade, and
+    /// must not hold back the other products.
+    /// </summary>
     private static ClusterSpec WithNewestCilium(ClusterSpec spec) =>
         spec with
         {

@@ -27,7 +27,8 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
             return null;
         }
 
-        // stx_uid, stx_gid and stx_mode have the same offsets on every architecture; S_IFMT and S_IFREG.
+        // stx_uid, stx_gid and stx_mode have the same offsets on every architecture. The last test is (mode & S_IFMT) == S_IFREG, on the
+        // mode's high byte.
         return new(BitConverter.ToUInt32(answer, 20), BitConverter.ToUInt32(answer, 24), (answer[29] & 0xF0) == 0x80);
     }
 
@@ -42,7 +43,7 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
         if (OperatingSystem.IsLinux())
         {
             var answer = new byte[256];
-            // stx_ino and stx_size; stx_ctime and stx_mtime.
+            // Offset 32 holds stx_ino and stx_size; offset 96 holds stx_ctime and stx_mtime.
             return Statx(CurrentFolder, path, 0, Wanted, answer) == 0
                 ? Convert.ToHexString(answer, 32, 16) + Convert.ToHexString(answer, 96, 32)
                 : "";

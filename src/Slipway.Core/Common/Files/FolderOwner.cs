@@ -46,7 +46,10 @@ public static partial class FolderOwner
         return belongsToOtherUser ? $"{path} belongs to the user with id {owner}" : null;
     }
 
-    /// <summary>Anyone with write access to the parent can replace the folder, unless the parent is sticky like /tmp.</summary>
+    /// <summary>
+    /// Returns why other users could replace the folder, or null. Anyone with write access to its parent can do that, unless the parent is
+    /// sticky like /tmp.
+    /// </summary>
     private static string? FindParentProblem(string folder)
     {
         var parent = Path.GetDirectoryName(folder);

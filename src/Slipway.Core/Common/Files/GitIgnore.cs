@@ -41,7 +41,9 @@ public static class GitIgnore
     internal static bool Add(string path, bool isPrefix) =>
         Add(PrivateFiles.FolderOf(path), WithDrafts(Pattern(path) + (isPrefix ? "*" : "")));
 
-    /// <summary>Adds a file that exists. A read-only folder is no error, because it must not stop a run.</summary>
+    /// <summary>
+    /// Adds an existing file to the .gitignore next to it. File system errors are ignored, because a read-only folder must not stop a run.
+    /// </summary>
     internal static bool TryAdd(string path) => Try(() => Add(path, isPrefix: false));
 
     /// <summary>Ignores a rebuildable image and the folders in which it is built.</summary>

@@ -4,7 +4,8 @@ using System.Text;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Creates files and folders that only their owner can access. Writes are atomic: a crash leaves either the old or the new content.
+/// Creates files and folders that only their owner can access. <see cref="Write"/> is atomic: a crash leaves either the old or the new
+/// content.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrivateFiles

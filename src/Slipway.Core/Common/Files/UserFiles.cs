@@ -4,8 +4,9 @@ using System.Text;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Writes files that belong to the user and hold no keys, such as the spec or a report. An existing file keeps its mode, owner and group,
-/// and keeps its content if the write fails. All members propagate file system errors.
+/// Writes files that belong to the user and hold no keys, such as the spec or a report. An existing file keeps its mode and, as far as
+/// permitted, its owner and group. A failed write leaves its content intact, except where <see cref="Write"/> has to write in place. All
+/// members propagate file system errors.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles

@@ -6,8 +6,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Slipway.Core.Serialization;
 
 /// <summary>
-/// For public functions that write a caller's own type as JSON. Slipway's types are listed in generated contexts instead, because the
-/// program is compiled ahead of time.
+/// Provides reflection-based JSON metadata for public functions that serialize a caller's own type. Slipway's types are listed in generated
+/// contexts instead, because the program is compiled ahead of time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReflectedJson

@@ -13,7 +13,7 @@ namespace Slipway.Core.Running;
 /// directory. The lease of a killed run is free once it has not been renewed for <see cref="s_duration"/>.
 /// </summary>
 /// <param name="leader">
-/// Set for a daemon's run, which takes over the lease of a previous leader immediately because that leader's term is over.
+/// Set for a daemon's run, which takes over a previous daemon leader's lease immediately, because that daemon is no longer the leader.
 /// </param>
 internal sealed class ClusterLock(
     ICluster kubernetes,

@@ -12,9 +12,9 @@ namespace Slipway.Core.Configs.Effects;
 internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock)
 {
     /// <summary>
-    /// How long a stream is reopened after the config is sent. The maintenance mode API keeps serving an open stream for 10 seconds, and
-    /// then the regular API starts (Talos: internal/app/apid). After that, a worker is unreachable until a control plane's trustd issues
-    /// its certificate.
+    /// How long after the config is sent a closed event stream is still reopened. The maintenance mode API keeps serving an open stream for
+    /// 10 seconds, and then the regular API starts (Talos: internal/app/apid). After that, a worker is unreachable until a control plane's
+    /// trustd issues its certificate.
     /// </summary>
     private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(20);
 
@@ -60,8 +60,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// </summary>
     public async Task BeginAsync(NodeSpec node, NodeObservation blank, CancellationToken cancellationToken)
     {
-        // Skip a machine at a DHCP lease. The lease ends with the apply without closing connections, so the stream would hang and block the
-        // next one.
+        // Skip a machine that is reached at a temporary DHCP address. Applying the config drops that address without closing connections,
+        // so the stream would hang and block the next stream.
         if (blank.Talos?.IsAtLeast(1, 13) == true && blank.Lease is null)
         {
             var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -204,6 +204,9 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <summary>A stream ends with its connection. That is no failure here, because the wait for the node reports its state.</summary>
+    /// <summary>
+    /// True for the exceptions that end a stream when its connection closes. They are no failure here, because the wait for the node
+    /// reports the node's state.
+    /// </summary>
     private static bool IsStreamEnd(Exception error) => error is SlipwayException or OperationCanceledException or ObjectDisposedException;
 }

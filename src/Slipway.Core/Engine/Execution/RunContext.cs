@@ -27,8 +27,8 @@ public sealed class RunContext
     internal bool IsRescue { get; init; }
 
     /// <summary>
-    /// The lease holder name of an identity switch that runs while another run holds the state directory's lock and uses its name;
-    /// otherwise null.
+    /// The lease holder name for an identity switch that runs without the state directory's lock; otherwise null. The run that holds that
+    /// lock already uses the directory's usual holder name.
     /// </summary>
     internal string? UnlockedName { get; init; }
 
@@ -43,7 +43,9 @@ public sealed class RunContext
 
     internal FactStore Facts { get; } = new();
 
-    /// <summary>The nodes that a watch has just failed to reach, with its observations. These nodes are not queried again.</summary>
+    /// <summary>
+    /// The observations of the nodes that the daemon's watch has just failed to reach. These nodes are not queried again.
+    /// </summary>
     internal IReadOnlyDictionary<string, NodeObservation>? AwayNodes { get; set; }
 
     /// <summary>The error that reports skipped nodes once the run has done all other work; null if no node was skipped.</summary>

@@ -54,7 +54,7 @@ public sealed record RunOptions
     /// <summary>Null for an operator's run.</summary>
     internal IRunSupervisor? Supervisor { get; init; }
 
-    /// <summary>Null if the operator has no check of their own.</summary>
+    /// <summary>The operator's custom rollout check; null if there is none.</summary>
     internal IRolloutCheck? Check { get; init; }
 
     /// <summary>How nodes are drained before the run reboots them.</summary>

@@ -19,7 +19,9 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
 
     public static SpecHistoryStore For(RunContext run) => new(run.Kubernetes, run.Desired, run.Folder, run.Ports.Time);
 
-    /// <summary>Adds a notice to the plan if this checkout may not know the spec that was applied last.</summary>
+    /// <summary>
+    /// Adds a warning to the plan if the spec in this checkout may be out of step with the spec that was last applied to the cluster.
+    /// </summary>
     public async Task<Plan> AddNoticeAsync(Plan plan, CancellationToken cancellationToken)
     {
         try
@@ -77,7 +79,7 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
             }
         );
 
-    /// <summary>A damaged history counts as empty, and the next run replaces it.</summary>
+    /// <summary>Reads the history. A damaged history counts as empty, and the next run replaces it.</summary>
     private async Task<SpecHistory> ReadAsync(CancellationToken cancellationToken)
     {
         var live = await kubernetes.GetAsync(Id, cancellationToken);

@@ -26,7 +26,8 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
             return Import(conversion with { MovesOptionalSettings = false });
         }
 
-        // The spec cannot be encrypted. By importing inside 'sops exec-env', the operator agrees that it shows an exported value.
+        // The spec cannot be encrypted, so leave these variables as placeholders. The exception is a variable that is also in the
+        // environment: importing inside 'sops exec-env' is the operator's consent to write its value in plain text.
         var withheld = inSpec.FindAll(name => !variables!.IsExported(name));
         return new EncryptedValueTracer(encrypted, inSpec, withheld).CreateResult(conversion);
     }
@@ -36,7 +37,8 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
         // The spec and the notes refer to patches by path, so determine the names of the encrypted patches first.
         var renamed = conversion with { Marks = FindNameMarks(conversion) };
 
-        // The notes are written into the spec too, so they come from a run that masks every value that the spec does not show.
+        // The notes are also written into the spec. Take them from a run with the encrypted values masked, except for the values that the
+        // spec shows anyway.
         var masked = Repeat(renamed, withheld, masked: [.. encrypted.Keys.Except(inSpec)]);
         var imported = TraceFiles(renamed);
         return imported with { Notes = [.. masked.Notes, .. DescribeShownValues()], LeftOut = masked.LeftOut };

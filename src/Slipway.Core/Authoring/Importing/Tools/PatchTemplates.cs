@@ -8,7 +8,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>The origin of a patch that an import has filled in.</summary>
+/// <summary>The template from which an import rendered a patch.</summary>
 /// <param name="Source">The tool's file.</param>
 /// <param name="Text">The file's text, with variable references in Slipway's form, <c>${name}</c>.</param>
 internal sealed record PatchTemplate(string Source, string Text)
@@ -115,7 +115,10 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         return rendered.Count > 0 && rendered.SequenceEqual(Parse(copy), NodeComparer.Instance) && !MayBeSecret(own.Values, copy);
     }
 
-    /// <summary>A copy that may hold a secret is kept out of Git, but the values in cluster.yaml would not be.</summary>
+    /// <summary>
+    /// True if a variable's value may be a secret of the rendered patch. That patch is kept out of Git, but the value would be written to
+    /// cluster.yaml, which is committed.
+    /// </summary>
     private static bool MayBeSecret(IEnumerable<string> values, string copy)
     {
         if (!values.Any() || !PlainSecrets.MayBeIn(copy))

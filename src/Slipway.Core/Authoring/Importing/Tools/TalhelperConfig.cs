@@ -16,7 +16,7 @@ internal static class TalhelperConfig
         ("certSANs", ["machine", "certSANs"]),
     ];
 
-    /// <summary>Lists of documents, each with its kind.</summary>
+    /// <summary>The node settings that are lists of config documents, each with the kind of those documents.</summary>
     private static readonly (string Key, string Kind)[] s_documents =
     [
         ("extensionServices", "ExtensionServiceConfig"),

@@ -100,7 +100,9 @@ internal sealed class TalhelperNode
         return nodes;
     }
 
-    /// <summary>A node's value overrides its group's, unless it is a zero value, which Go treats as absent.</summary>
+    /// <summary>
+    /// Returns a setting of the node, or else of its group. A node's zero value counts as unset, as in talhelper's Go code.
+    /// </summary>
     private YamlNode? Setting(string key)
     {
         var own = _node.TakeOver(key);

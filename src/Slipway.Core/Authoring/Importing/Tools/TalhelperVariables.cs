@@ -114,7 +114,7 @@ internal sealed partial class TalhelperVariables
             return value;
         }
 
-        // An encrypted variable has a value, even if it is not known here.
+        // Do not use the default for an encrypted variable: the variable has a value, even if that value cannot be read here.
         var source = _values.GetValueOrDefault(name) is "" ? null : _encrypted.GetValueOrDefault(name);
         if (source is null && found.Groups["default"] is { Success: true } otherwise)
         {

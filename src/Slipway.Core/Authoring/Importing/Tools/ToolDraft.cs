@@ -130,7 +130,7 @@ internal sealed class ToolDraft
         }
     }
 
-    /// <summary>A required key that the tool's file lacks is omitted, with a note.</summary>
+    /// <summary>Returns the value of a required key. If the tool's file lacks the value, returns null and adds a note.</summary>
     /// <param name="key">A key of the spec.</param>
     public YamlNode? Required(string key, string? value)
     {
@@ -154,7 +154,8 @@ internal sealed class ToolDraft
     }
 
     /// <summary>
-    /// Reads a schematic. Returns null and adds a note if it has parts for which only the image factory can compute the ID.
+    /// Reads a schematic. Returns null and adds a note if it has fields other than kernel arguments and official extensions, because only
+    /// the image factory can then compute its ID.
     /// </summary>
     public Schematic? ReadSchematic(string node, YamlMappingNode? given)
     {

@@ -77,7 +77,8 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
         var hasPlainMembers = main.Lower.Count > 0 && !aliases.Any() && !network.Links.Any(link => main.Lower.Contains(link.Name));
         var entries = FindEntries(documents, main.Name);
         var fitsKey = main.Lower.Append(main.Name).All(NameFormats.LinkName.IsValid) && entries.TrueForAll(CanBeMoved);
-        // The key always sets miimon, and Talos rebuilds a bond whose settings change.
+        // Move a bond only if it already sets miimon. The 'interface' key always sets miimon, and Talos rebuilds a bond whose settings
+        // change.
         var hasMiimon = entries.Exists(entry => !(entry.Find("bond") ?? entry).FindPath("miimon").IsNil());
         return fitsKey && (main.Kind == LinkKind.Nic || (hasPlainMembers && hasMiimon)) ? new ToolInterface(node, main, entries) : null;
     }
@@ -90,7 +91,7 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
             ),
         ];
 
-    /// <summary>False for an entry with a value that would be lost, or that the documents for the key would override.</summary>
+    /// <summary>True if the entry can be converted to the 'interface' key without any of its values being lost or overridden.</summary>
     private static bool CanBeMoved(YamlMappingNode entry)
     {
         string[] unsupported = ["$patch", "cidr", "dhcpOptions"];

@@ -5,7 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing.Tools;
 
 /// <summary>
-/// Writes the network settings that the tools leave to Talos and Cilium explicitly, so that Slipway's defaults do not apply.
+/// Adds explicit network settings to an imported spec. talhelper and topf rely on the defaults of Talos and Cilium, and Slipway's defaults
+/// must not replace those.
 /// </summary>
 internal static class ToolNetwork
 {

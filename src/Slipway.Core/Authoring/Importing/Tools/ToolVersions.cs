@@ -43,7 +43,8 @@ internal static class ToolVersions
         {
             var pins = documents.FindAll(document => document.FindPath(GetImagePath(document, part)) is not null);
             var areRedundant = pins.TrueForAll(pin => pin.FindPath(GetImagePath(pin, part)).Text() == $"{repository}:{version}");
-            // Deleting the component's document also deletes the image that the spec puts there.
+            // If a patch deletes the component's document, the image that Slipway renders into it is deleted too, so the pin is still
+            // needed.
             var isDeleted = documents.Exists(document => document.Find("kind").Text() == part.Kind && document.Find("$patch") is not null);
             if (pins.Count > 0 && (!areRedundant || isDeleted))
             {

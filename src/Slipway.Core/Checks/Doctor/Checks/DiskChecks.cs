@@ -37,7 +37,7 @@ internal static partial class DiskChecks
             "disk.volume",
             "Talos calls a node ready without its volumes, and a pod that needs one never starts",
             JudgeVolumes,
-            // A run waits for volumes with a separate condition, because formatting can take longer than a failing check is retried.
+            // Not checked during a run: formatting can take longer than a failing check is retried, so a run waits for volumes separately.
             CheckStages.LiveNode
         ),
     ];

@@ -55,7 +55,10 @@ internal static class DriverChecks
             ? FindDriver(subject, nic)?.FindQueueRefusal(talos, subject.Intent.KernelArguments)
             : null;
 
-    /// <summary>True for a first install. Other machines may already run with these settings, which must not block a repair.</summary>
+    /// <summary>
+    /// True if a blank machine is being installed for the first time. Only then is a problem a failure: other machines may already run with
+    /// these settings, and the check must not block their repair.
+    /// </summary>
     private static bool IsNew(NodeSubject subject) => subject is { Stage: CheckStages.BlankMachine, GetsInstalled: true };
 
     private static NicDriver? FindDriver(NodeSubject subject, string nic) =>

@@ -23,7 +23,7 @@ internal static class FilterChecks
     {
         if (!subject.WantsFilter)
         {
-            // A patch may give the agent settings of its own.
+            // If a config patch configures the agent directly, the filter is not expected to be off.
             var isOff = subject.Seen.HasFilterExtension && !subject.Intent.ExtensionServices.Contains(FilterExtension.Name);
             yield return isOff ? JudgeOff(subject) : NotApplicable("the filter is not enabled for this node");
 
@@ -173,7 +173,10 @@ internal static class FilterChecks
         );
     }
 
-    /// <summary>Describes the agent's status; its age is not checked if the node does not report its time.</summary>
+    /// <summary>
+    /// Checks that the agent reports the filter as attached, in the expected mode. The age of the status is checked only if the node
+    /// reports its time.
+    /// </summary>
     private static Verdict JudgeAgent(NodeSubject subject, ExtensionObservation extension)
     {
         var file = subject.File(FilterExtension.StatusFile);

@@ -25,8 +25,8 @@ internal static class FirstBootChecks
         // All cloud platforms add the argument themselves (Talos: KernelArgs of each platform).
         var willUseKernelNames = platform != TalosPlatforms.Metal || arguments.Contains(KernelNames);
         var usesKernelNames = cmdline.Split(' ').Contains(KernelNames);
-        // Up to Talos 1.11, GRUB's boot entry inherits the argument. The result is then certain only if the machine booted a UKI, which
-        // rules out GRUB.
+        // Up to Talos 1.11, GRUB's boot entry inherits net.ifnames=0 from the boot medium. On those versions the prediction is certain only
+        // if the machine booted a UKI, which rules out GRUB.
         var isCertain = content is not null && (medium.Uki == true || image.Talos.IsAtLeast(1, 12));
         var outcome = isCertain ? Outcome.Failed : Outcome.Warning;
         if (usesKernelNames && !willUseKernelNames)
@@ -50,7 +50,10 @@ internal static class FirstBootChecks
         }
     }
 
-    /// <summary>Checks that the upgrade from a named first installer to the node's archive will be allowed.</summary>
+    /// <summary>
+    /// Checks that the machine can be upgraded from the installer image in the spec, which it installs first, to its installer archive. An
+    /// upgrade that loses part of the image is refused.
+    /// </summary>
     public static IEnumerable<Verdict> CheckArchive(NodeSubject subject)
     {
         if (subject is not { Spec: { } spec, Image: { Archive: not null, ReferenceSchematic: null } image, Seen.BootMedium: { } medium })

@@ -168,7 +168,10 @@ internal static class HardwareChecks
         }
     }
 
-    /// <summary>Isolation is checked only on running nodes, because a run may still have to apply the kernel arguments.</summary>
+    /// <summary>
+    /// True if CPU isolation should be checked: the profile asks for full isolation and the node is in service. Before that, a run may
+    /// still have to apply the kernel arguments.
+    /// </summary>
     private static bool IsolationCounts(NodeSubject subject, CpuLayoutSpec cpus) => cpus.Isolation == CpuIsolation.Full && subject.Runs;
 
     private static Verdict CheckCpusExist(CpuLayoutSpec cpus, CpuSet there)

@@ -37,7 +37,10 @@ internal static class ImageChecks
         ),
     ];
 
-    /// <summary>Lists the extensions that a NIC needs and that the running image, or a blank machine's next one, lacks.</summary>
+    /// <summary>
+    /// Lists the firmware extensions that a NIC needs and that the image lacks. Checks the running image for a node in service, and
+    /// otherwise the image to be installed.
+    /// </summary>
     public static List<string> FindMissingFirmware(NodeSubject subject, LinkObservation nic)
     {
         return [.. (NicDriver.Find(nic.Driver)?.Extensions ?? []).Where(extension => !Has(extension.Split('/')[^1]))];

@@ -16,7 +16,10 @@ internal static class KernelChecks
     private const string JitHarden = "/proc/sys/net/core/bpf_jit_harden";
     private const string Mounts = "/proc/mounts";
 
-    /// <summary>Not a warning: this is Talos' default, and trading hardening for speed is the operator's choice.</summary>
+    /// <summary>
+    /// The text for bpf_jit_harden=2. That level passes without a warning: it is Talos' default, and trading hardening for speed is the
+    /// operator's choice.
+    /// </summary>
     private const string FullHardening = "2 (Talos' default; bpfJitHarden: 1 in the profile speeds up XDP, but hardens the kernel less)";
 
     private static readonly string[] s_mandatoryArguments = ["pti=on", "slab_nomerge"];
@@ -138,7 +141,7 @@ internal static class KernelChecks
 
         if (subject.Stage == CheckStages.AfterRun)
         {
-            // The run has compared these already, before its last checks.
+            // The run has already compared the remaining kernel arguments, before its final checks.
             yield break;
         }
 
@@ -344,7 +347,10 @@ internal static class KernelChecks
                 setting.Key
             );
 
-    /// <summary>Without a spec the profile is unknown, so the setting of a validator node is assumed to come from its profile.</summary>
+    /// <summary>
+    /// True if the node's profile generates this sysfs setting. Without a spec the profile is unknown, so this is assumed for every
+    /// validator node.
+    /// </summary>
     private static bool IsSetByProfile(NodeSubject subject, KernelSetting setting) =>
         subject.Spec is null ? subject.IsValidator : NodeLayout.Create(subject.Node).Sysfs.GetValueOrDefault(setting.Key) == setting.Value;
 

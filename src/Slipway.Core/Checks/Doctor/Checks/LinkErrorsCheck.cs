@@ -8,10 +8,13 @@ internal static class LinkErrorsCheck
 {
     private const string Uptime = "/proc/uptime";
 
-    /// <summary>The tolerated share of received packets. A few errors are normal on a link that has flapped.</summary>
+    /// <summary>The tolerated ratio of lost packets to received packets. A few errors are normal on a link that has flapped.</summary>
     private const double TolerableErrors = 1e-5;
 
-    /// <summary>The drop counter also counts frames of unknown protocols. A switch sends STP every 2 s, and LLDP every 30 s.</summary>
+    /// <summary>
+    /// The drops per second that are ignored, because the drop counter also counts frames of unknown protocols. A switch sends STP every 2
+    /// s, and LLDP every 30 s.
+    /// </summary>
     private const double StrayFramesPerSecond = 1;
 
     public static Check Definition { get; } =

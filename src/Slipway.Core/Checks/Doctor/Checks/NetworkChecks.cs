@@ -12,7 +12,10 @@ internal static class NetworkChecks
     private const int ValidatorMbit = 10_000;
     private const string Drop = "drop";
 
-    /// <summary>Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go, IngressChainName.</summary>
+    /// <summary>
+    /// The name of the nftables chain of Talos' firewall (Talos: IngressChainName in
+    /// internal/app/machined/pkg/controllers/network/nftables_chain_config.go).
+    /// </summary>
     private const string Ingress = "ingress";
 
     public static IReadOnlyList<Check> All { get; } =

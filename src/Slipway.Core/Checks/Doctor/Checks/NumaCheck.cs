@@ -57,7 +57,7 @@ internal static class NumaCheck
         : subject is { Stage: CheckStages.BlankMachine, Node.Layout.Cpus.NumaNode: { } wanted } ? [Nodes, $"{Nodes}/node{wanted}"]
         : [Nodes];
 
-    /// <summary>Before and during a run, only nodes with a CPU layout are checked.</summary>
+    /// <summary>True for every node in service. Before a change or an install, true only for a node with a CPU layout.</summary>
     private static bool IsApplicable(NodeSubject subject) => subject.Runs || subject.Node.Layout?.Cpus is not null;
 
     private static Verdict CheckCpuLocality(NodeSubject subject, int wanted, CpuLayoutSpec cpus)

@@ -131,7 +131,10 @@ internal static class TalosChecks
         + (subject.Spec is null ? "" : "'slipway up' or ")
         + $"'{subject.SuggestServiceCommand("kubelet", "restart")}' registers it again";
 
-    /// <summary>Without a spec, the node's name is its address, which Kubernetes does not accept.</summary>
+    /// <summary>
+    /// Returns the node's name for a kubectl command. Without a spec, Slipway names the node by its address, so the hostname is used
+    /// instead.
+    /// </summary>
     private static string FindNodeName(NodeSubject subject) =>
         subject is { Spec: null, Seen.Hostname: { } hostname } ? ShellText.Quote(hostname) : subject.Node.Name;
 

@@ -12,12 +12,14 @@ internal static class ValidatorChecks
     private const double LamportsPerSol = 1e9;
 
     /// <summary>
-    /// An admission ticket costs 0.8 to 1.6 SOL per epoch, depending on the slot duration (Agave: runtime/src/slot_params.rs).
+    /// The lowest price of an admission ticket, in SOL. A vote account pays 0.8 to 1.6 SOL per epoch for that ticket, depending on the slot
+    /// duration (Agave: runtime/src/slot_params.rs).
     /// </summary>
     private const double CheapestTicket = 0.8;
 
     /// <summary>
-    /// The cost of two tickets at the highest price, plus the account's rent. The alert ValidatorVoteBalanceLow uses the same threshold.
+    /// The vote account balance, in SOL, below which the check warns: two admission tickets at the highest price, plus the account's rent.
+    /// The alert ValidatorVoteBalanceLow uses the same threshold.
     /// </summary>
     private const double TwoTickets = 3.3;
 

@@ -11,7 +11,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
     /// <summary>The tolerated clock skew, which exceeds the latency of an API call plus an NTP query.</summary>
     private static readonly TimeSpan s_tolerable = TimeSpan.FromSeconds(30);
 
-    /// <summary>Slipway's client certificates are backdated by this much.</summary>
+    /// <summary>The clock skew at which a blank machine fails the check. Slipway backdates its client certificates by this much.</summary>
     private static readonly TimeSpan s_tooFar = TimeSpan.FromHours(1);
 
     public static ClockComparison For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);

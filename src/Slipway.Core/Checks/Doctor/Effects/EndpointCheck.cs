@@ -53,7 +53,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
 
         if (desired.LeftOut.FirstOrDefault(IsEndpoint) is { } skipped)
         {
-            // The node's own condition has the cause and the fix.
+            // The result for the skipped node already reports the cause and the fix.
             return Verdict.Skipped($"the endpoint is the address of {skipped.Name}, which is skipped");
         }
 

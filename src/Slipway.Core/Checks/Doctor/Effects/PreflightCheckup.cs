@@ -29,7 +29,7 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
             {
                 log.Notice($"{checkup.Node}: {line}", warning: true);
 
-                // A run of selected steps, such as a repair, must not stop because a running node's NIC already rejects XDP.
+                // A run limited to selected steps, such as a repair, must not stop because the NIC of an already running node rejects XDP.
                 var isBeside = desired.Steps is not null && line.Check == DriverChecks.Xdp.Id && !latest.IsInstalledNow(checkup.Node);
 
                 // If a node has become unreachable, the phase that needs it reports the failure.

@@ -20,7 +20,9 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
     private const int MaxFlows = 2000;
 
-    /// <summary>Enough pages to read more than the 40 MB that Slipway allots to the flow log.</summary>
+    /// <summary>
+    /// The maximum number of pages to read from the flow log. Together they hold more than the 40 MB that Slipway allots to that log.
+    /// </summary>
     private const int MaxPages = 6;
 
     private readonly Dictionary<string, DateTimeOffset> _newest = new(StringComparer.Ordinal);
@@ -30,7 +32,10 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Values of Cilium's chart, which say where the flow log is.</summary>
     internal JsonObject Values { get; init; } = [];
 
-    /// <summary>The time since the policies last changed, which limits the coverage; null for no such limit.</summary>
+    /// <summary>
+    /// The time since the network policies last changed; null if unlimited. Older flows do not count towards the coverage, because the
+    /// current policies did not evaluate them.
+    /// </summary>
     internal FlowReach? Judged { get; init; }
 
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)

@@ -75,7 +75,7 @@ internal sealed class HarmfulChangesCheck(
         var refused = desired.Spec.Nodes.Where(node => refusals.Any(refusal => refusal.Nodes.Contains(node.Name)));
         var misplaced = NodeCondition.DecideAll(desired.Spec, refused, observed).FirstOrDefault(HasOtherRunningMachine);
 
-        // If a node's address leads to another node's machine, report only that. The config differences are a symptom of it.
+        // If another running machine responds at a node's address, report only that. The config differences are a symptom of it.
         ThrowIfAny(misplaced is null ? refusals : [DescribeMisplaced(misplaced)]);
 
         bool HasOtherRunningMachine(NodeCondition condition) =>

@@ -13,7 +13,9 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
 {
     private const int LogLines = 20_000;
 
-    /// <summary>Limits concurrency, because masking secrets in a log uses one CPU and several times the log's size in memory.</summary>
+    /// <summary>
+    /// The number of logs that are read concurrently. Masking secrets in a log uses one CPU and several times the log's size in memory.
+    /// </summary>
     private const int LogsAtOnce = 2;
 
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(30);
@@ -171,7 +173,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         ];
     }
 
-    /// <summary>Passes the unused part of the node's size budget from each log to the next.</summary>
+    /// <summary>Reads a node's logs within its size budget. The budget that one log does not use goes to the remaining logs.</summary>
     private async Task<IReadOnlyList<SupportItem>> ReadLogsAsync(
         IReadOnlyList<Wanted> logs,
         long share,

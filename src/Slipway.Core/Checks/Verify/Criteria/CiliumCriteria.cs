@@ -22,7 +22,7 @@ internal static class CiliumCriteria
         new("cilium.settings", "All Cilium agents run with the release's settings", JudgeSettings)
         {
             ReadsSettings = true,
-            // The spec's Cilium values may leave restarting the agents to the operator.
+            // Only warn: the spec's Cilium values may turn off automatic agent restarts.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("cilium.connected", "All nodes reach each other", answers =>
@@ -36,7 +36,7 @@ internal static class CiliumCriteria
             answers.PerNode(node => node.AgentMetrics, JudgeForwarding)
         )
         {
-            // The spec's values may choose other metrics.
+            // Only warn: cilium.values may disable this metric.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("cilium.kube-proxy", "Cilium serves all Services; kube-proxy is gone", UnlessKubeProxyStays(JudgeReplacement)),
@@ -184,7 +184,10 @@ internal static class CiliumCriteria
             : Verdict.Fail("no packet was forwarded", "'cilium-dbg status' in the agent shows why its programs are not attached");
     }
 
-    /// <summary>A node that cannot run the probe pod leaves the criterion unmeasured, without changing the exit code.</summary>
+    /// <summary>
+    /// Checks a node's nftables NAT tables. If the node could not run the probe pod, the check is skipped, which does not change the exit
+    /// code.
+    /// </summary>
     private static Verdict JudgeNftables(Answer<IReadOnlyList<string>> answer, bool masquerades) =>
         answer.Value is { } tables
             ? IptablesJudge.JudgeNftables(tables, masquerades)

@@ -12,7 +12,8 @@ internal static class CpuAffinityJudge
         var notMeasured = Verdict.Skipped("not measured: no validator of Slipway's runs; see 'slipway validator status'");
         List<Proof> proofs =
         [
-            // A layout that does not fit its machine fails the criterion, but a layout that fits does not prove it.
+            // Keep only the failed and unknown results of the layout check. A layout that fits the machine does not prove that the
+            // validator uses it.
             .. DoctorProofs.Find(answers with { Nodes = divided }, "cpu.layout").Where(proof => proof.Outcome > EvidenceOutcome.Proven),
             .. Proof.PerNode(running, node => node.ValidatorCpus!, (node, placement) => Judge(specs[node.Node], placement)),
             .. Proof.Group(idle.Select(node => (node.Node, (string?)null, notMeasured))),

@@ -12,7 +12,10 @@ internal static class FilterCriteria
 
     private const string Status = "'slipway xdp status' shows all details";
 
-    /// <summary>Driver counters lag slightly, so a smaller difference does not prove that packets bypass the filter.</summary>
+    /// <summary>
+    /// The number of packets that the NICs must receive before an unchanged filter counter is a failure. Driver counters lag slightly, so
+    /// fewer packets do not prove that traffic bypasses the filter.
+    /// </summary>
     private const int MinReceivedPackets = 1000;
 
     public static IReadOnlyList<Criterion> All { get; } =
@@ -202,7 +205,7 @@ internal static class FilterCriteria
             );
     }
 
-    /// <summary>True if staked senders have a reason to send to the node, and its filter recognizes them.</summary>
+    /// <summary>True if the node runs a validator, so that staked senders send to it, and its filter gives them priority.</summary>
     private static bool HasStakedSenders(NodeAnswers node) =>
         node is { IsValidatorAbsent: false, Filter.Value: [.., var last] }
         && last.DecideProtection().State == FilterState.ProtectingWithPriority;
@@ -244,7 +247,7 @@ internal static class FilterCriteria
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         return last.Mode switch
         {
-            // Scripts rely on this failure. Its cause and fix are reported only once, under xdp.protection.
+            // Scripts rely on this criterion failing here. The cause and fix are reported only once, under xdp.protection.
             _ when LacksMode(spec, last) => Verdict.Fail("no rate limit is in force", $"fix {Protection} first"),
             _ when !last.DecideProtection().DropsFloods => Verdict.NotApplicable($"no rate limit is in force; {Protection} says why"),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),

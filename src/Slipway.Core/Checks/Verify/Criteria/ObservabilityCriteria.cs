@@ -22,19 +22,19 @@ internal static class ObservabilityCriteria
         },
         new("hubble.export", "Refused flows are kept in a file on each node", JudgeExport)
         {
-            // The spec's values may choose other flows.
+            // Only warn: cilium.values may export other flows.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("metrics.cilium", "Prometheus can read Cilium's metrics on all nodes", answers =>
             answers.PerNode(node => node.AgentMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Forwarded))
         )
         {
-            // The spec's values may choose other metrics.
+            // Only warn: cilium.values may disable this metric.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", CheckHubbleMetrics)
         {
-            // The spec's values may choose other metrics.
+            // Only warn: cilium.values may disable this metric.
             AfterRun = _ => FailureImpact.Warns,
         },
     ];

@@ -28,7 +28,7 @@ internal static class PerformanceCriteria
         new("performance.dsr", "Replies go straight back to the client (DSR)", CiliumCriteria.UnlessKubeProxyStays(JudgeReplies)),
         new("performance.bandwidth-manager", "The bandwidth manager paces all NICs (fq)", JudgeQueues)
         {
-            // If the bandwidth manager runs, the failure is only a queue without fq. Cilium sets fq on new queues later.
+            // Fail only if the bandwidth manager is off. Otherwise a queue merely lacks fq, which Cilium sets on new queues later.
             AfterRun = answers =>
                 answers.Nodes.Any(node => node.Status.Value is { BandwidthDevices.Count: 0 }) ? FailureImpact.Binds : FailureImpact.Warns,
         },

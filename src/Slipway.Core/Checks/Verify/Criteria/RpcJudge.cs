@@ -25,12 +25,14 @@ internal static class RpcJudge
             .. probes.RpcServices.Select(call => Proof.From(call.Answer, answer => CheckService(call, answer, hasNoValidator))),
             .. trials.Select(trial => Proof.From(trial.Stranger, answer => CheckOtherPod(trial, answer)) with { Nodes = [trial.Node] }),
         ];
-        // "Proven" outranks "skipped", so keeping those proofs would report the criterion as proven for an untested node.
+        // If any test was skipped, drop the proven results. "Proven" outranks "skipped", so the criterion would otherwise count as proven
+        // although a node was not tested.
         return proofs.Exists(proof => proof.IsSkipped) ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven) : proofs;
     }
 
     /// <summary>
-    /// Before a validator runs, its port is closed. Only Cilium's verdict then shows whether the policy allows the connection.
+    /// Checks that Jupiter's pod may reach a node's RPC. Before a validator runs, the port is closed, and only Hubble's verdict shows
+    /// whether the policy allows the connection.
     /// </summary>
     private static Verdict CheckJupiter(RpcTrial trial, AnswerReport answer)
     {
@@ -89,7 +91,10 @@ internal static class RpcJudge
             : Verdict.Unknown($"{value}; none of its validators is ready", fix: "repeat it when one has caught up");
     }
 
-    /// <summary>A timeout proves the policy only with Cilium's verdict, or if the same port responded to Jupiter's pod.</summary>
+    /// <summary>
+    /// Checks that a pod without Jupiter's labels is blocked from the RPC. A timeout proves that only if Hubble shows a policy drop, or if
+    /// the same port responded to Jupiter's pod.
+    /// </summary>
     private static Verdict CheckOtherPod(RpcTrial trial, AnswerReport answer)
     {
         var flow = trial.StrangerFlow.Value;

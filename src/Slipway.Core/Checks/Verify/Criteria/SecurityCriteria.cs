@@ -120,7 +120,10 @@ internal static class SecurityCriteria
         return [Proof.From(probes.JupiterLookup, lookup => CheckForbiddenLookup(name, lookup, probes.FreeLookup.Value))];
     }
 
-    /// <summary>Cilium's DNS proxy has no audit mode, so any DNS rule that is present still denies names.</summary>
+    /// <summary>
+    /// Returns a failure if Jupiter's pods are denied the name in audit mode; otherwise null. Cilium's DNS proxy has no audit mode, so any
+    /// DNS rule that is present still denies names.
+    /// </summary>
     private static Proof? FindDenialInAudit(ProbeAnswers probes, string name)
     {
         var isDenied =
@@ -205,7 +208,8 @@ internal static class SecurityCriteria
     }
 
     /// <summary>
-    /// Returns why no pod tested the policies, or null. Audit mode comes first: it is "not applicable" rather than "skipped".
+    /// Returns a proof that says why no probe pod tested the policies; null if the test ran. Audit mode yields "not applicable", and takes
+    /// precedence over "skipped" for missing probe pods.
     /// </summary>
     private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
         CiliumPlanner.IsAudit(answers.Desired.CiliumValues)

@@ -19,7 +19,10 @@ internal sealed class DeniedFlowTracer(
     /// <summary>The port of the discard service. Audit mode allows the connection, and on this port it disturbs no program.</summary>
     private const int Port = 9;
 
-    /// <summary>Retries are needed because Hubble reports flows with a delay, and its rate limit may drop a flow.</summary>
+    /// <summary>
+    /// The maximum number of connection attempts. One may not be enough, because Hubble reports flows with a delay, and its rate limit may
+    /// drop a flow.
+    /// </summary>
     private const int Attempts = 4;
 
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(1);

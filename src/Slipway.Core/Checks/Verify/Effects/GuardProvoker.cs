@@ -6,7 +6,7 @@ using Slipway.Core.Probes.Effects;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Runs a <see cref="GuardTrial"/> from two short-lived pods. Its only target is the node's own address.</summary>
+/// <summary>Runs a <see cref="GuardTrial"/> from two short-lived pods. The test traffic goes only to the tested node.</summary>
 internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, DesiredState desired, IFacts latest, TimeProvider time)
 {
     private const string OverflowPod = "overflow";
@@ -53,7 +53,8 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
 
             var hasQuarantine = spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null;
             var load = PriorityTrial.PlanLoad(tables, address, hasQuarantine);
-            // The guard is armed only while packets are being lost, so generate the overflow and the test load at the same time.
+            // In guard mode, the filter enforces rate limits only while the node loses packets, so cause that loss and send the test load
+            // at the same time.
             var overflow =
                 before!.Mode == FilterMode.Guard
                     ? CountAsync(probes, OverflowPod, GuardTrial.Overflow(spec.Policies))

@@ -9,7 +9,9 @@ internal sealed class NftablesReader(ICluster kubernetes, IFacts latest, TimePro
 {
     private const string Command = "slipway-probe nftables";
 
-    /// <summary>Limits concurrency, because each pod receives a copy of the probe binary through the API server.</summary>
+    /// <summary>
+    /// The number of nodes that are probed concurrently. Each pod receives a copy of the probe binary through the API server.
+    /// </summary>
     private const int NodesAtOnce = 16;
 
     /// <returns>An answer for each node that is Ready, by its name in the spec.</returns>

@@ -33,9 +33,9 @@ internal sealed class NodesConnected(
         new(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
     /// <summary>
-    /// The maximum age of a probe result. An agent spreads a round of probes over one interval, and publishes the results when the next
-    /// round begins. Up to Cilium 1.16 the interval is one minute. In later versions it grows with the logarithm of the number of
-    /// addresses, two per node and IP family (Cilium: pkg/health/server/prober.go). An unanswered probe takes up to one more minute.
+    /// The maximum age of a probe result: two probe intervals, plus one minute for an unanswered probe. An agent spreads a round of probes
+    /// over one interval, and publishes the results when the next round begins. Up to Cilium 1.16 the interval is one minute. In later
+    /// versions it grows with the logarithm of the number of addresses, two per node and IP family (Cilium: pkg/health/server/prober.go).
     /// </summary>
     public TimeSpan Patience
     {
@@ -152,7 +152,8 @@ internal sealed class NodesConnected(
             return known;
         }
 
-        // Read before the call: otherwise its latency moves the start earlier, and an old probe counts.
+        // Read the elapsed time before calling the node. Otherwise the call's latency would move the computed start earlier, and an old
+        // probe could count as fresh.
         var elapsed = _started!.Age;
         var now = clock.Time.GetUtcNow();
         ClockReading? reading = null;

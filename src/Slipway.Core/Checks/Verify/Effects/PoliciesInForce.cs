@@ -18,8 +18,8 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     public IEnumerable<Condition> Create() => Create(Expected).Concat(endpoints.HasChanges ? [] : endpoints.CreateLoaded());
 
     /// <summary>
-    /// Creates the conditions for all endpoints. Check them after those of <see cref="Create()"/>, which report a failed host endpoint in
-    /// more detail.
+    /// Creates the conditions that wait for all Cilium endpoints to apply the policies. Check them after those of <see cref="Create()"/>,
+    /// which report a failed host endpoint in more detail.
     /// </summary>
     public IEnumerable<Condition> CreateForAllEndpoints() => endpoints.CreateRebuilt();
 
@@ -37,7 +37,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
             return [];
         }
 
-        // Policies select nodes by their labels.
+        // Skip nodes with pending label changes, because policies select nodes by their labels.
         var relabelled = pending
             .Actions.Where(action =>
                 action.Settings.Any(setting =>
@@ -73,8 +73,8 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     }
 
     /// <summary>
-    /// Returns the state to wait for. It excludes changes outside the run's scope: policies that do not exist yet, and a mode that the
-    /// release does not have yet.
+    /// Returns the state to wait for. It excludes changes outside the run's scope: policies that do not exist yet, and an audit or
+    /// enforcement mode that the Cilium release does not have yet.
     /// </summary>
     private DesiredState Expected() =>
         desired with

@@ -16,7 +16,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 {
     private const int ServerPort = 8001;
 
-    /// <summary>Limits the concurrent probes, because the Jupiter probe pod has little memory.</summary>
+    /// <summary>The number of nodes that are probed concurrently. The Jupiter probe pod has little memory.</summary>
     private const int NodesAtOnce = 8;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
