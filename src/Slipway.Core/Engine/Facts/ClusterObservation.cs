@@ -40,7 +40,10 @@ public sealed record ClusterObservation
     /// </summary>
     internal EndpointSilence? EndpointSilence { get; init; }
 
-    /// <summary>The response of another server at the planned virtual IP. Checked only before the cluster exists.</summary>
+    /// <summary>
+    /// The error from another server that responds at the planned virtual IP; null if there is none. Checked only before the cluster
+    /// exists.
+    /// </summary>
     internal string? StrangerAtVirtualIp { get; init; }
 
     /// <summary>The Kubernetes Nodes; null while the Kubernetes API is unreachable.</summary>
@@ -87,7 +90,7 @@ public sealed record ClusterObservation
     /// <summary>Nodes whose Cilium agent is in audit mode although the release enforces policies, as after 'policy audit'.</summary>
     internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
 
-    /// <summary>Control planes that the spec lacks and that do not respond, but that Talos' discovery still lists.</summary>
+    /// <summary>Unreachable control planes that are not in the spec, but that Talos' cluster discovery still lists.</summary>
     internal IReadOnlyList<string> GoneControlPlanes { get; init; } = [];
 
     /// <summary>The StatefulSets of all namespaces.</summary>
@@ -96,7 +99,7 @@ public sealed record ClusterObservation
     /// <summary>False if <see cref="StatefulSets"/> is empty only because it has not been queried.</summary>
     internal bool AreStatefulSetsRead { get; init; }
 
-    /// <summary>The observed pair of each validator in the spec; null until they are read.</summary>
+    /// <summary>The observed pods of each validator in the spec; null until they are read.</summary>
     internal IReadOnlyList<PairObservation>? Pairs { get; init; }
 
     /// <summary>The public keys in the identity Secrets, by validator name. They are read only for --identity.</summary>
@@ -175,7 +178,9 @@ public sealed record KubernetesNode(
 
     public IReadOnlyList<NodeTaint> Taints { get; init; } = [];
 
-    /// <summary>The keys of the taints that came from the machine config, and that are removed when the config drops them.</summary>
+    /// <summary>
+    /// The keys of the taints that Talos set from the machine config. Talos removes such a taint when it is deleted from the config.
+    /// </summary>
     public IReadOnlyList<string> TaintKeysOfTalos { get; init; } = [];
 
     /// <summary>The SMBIOS UUID that its kubelet has reported; null when it has not.</summary>
@@ -256,7 +261,7 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
     /// <summary>Set when another tool manages Cilium. Version and values are then those of the live objects.</summary>
     internal ReleaseOwner? Owner { get; init; }
 
-    /// <summary>True when its <see cref="Owner"/> has deleted the DaemonSet of the agents.</summary>
+    /// <summary>True if the tool that manages Cilium (<see cref="Owner"/>) has deleted the agents' DaemonSet.</summary>
     internal bool LacksAgents { get; init; }
 
     /// <summary>The chart's version; null if the chart name has no valid version.</summary>
@@ -272,7 +277,7 @@ public sealed record UnknownPart(string Target, string Reason)
     [JsonIgnore]
     public string? Node => IsNode ? Target : null;
 
-    /// <summary>The <see cref="Reason"/> as a cause and a step; null if no step is known.</summary>
+    /// <summary>The <see cref="Reason"/> together with a suggested next step; null if no step is known.</summary>
     internal Advice? Advice { get; init; }
 
     /// <summary>True if the part is the live objects of Cilium's release, which are read only to detect manual edits.</summary>

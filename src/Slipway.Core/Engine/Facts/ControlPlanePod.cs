@@ -2,7 +2,9 @@ namespace Slipway.Core.ControlPlane;
 
 /// <summary>The API server, controller manager or scheduler of one node, as Talos defines it and as the kubelet reports it.</summary>
 /// <param name="Name"><c>kube-apiserver</c>, <c>kube-controller-manager</c> or <c>kube-scheduler</c>.</param>
-/// <param name="Revision">The definition's revision. It changes with every change of the definition, and restarts at every boot.</param>
+/// <param name="Revision">
+/// The revision of the pod's definition. It changes whenever the definition changes, and is reset at every boot.
+/// </param>
 /// <param name="Defined">When the definition last changed, by the node's clock.</param>
 /// <param name="Started">When the container that runs now was started, by the same clock; null while none runs.</param>
 /// <param name="Ready">The pod's Ready condition.</param>

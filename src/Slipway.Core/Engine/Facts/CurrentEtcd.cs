@@ -33,7 +33,8 @@ internal static class CurrentEtcd
         var nodes = answers.Select(answer => answer with { IsStale = IsOutside(answer, current) || WasRemoved(answer) });
         return new([.. nodes], current.Members) { IsSplit = isSplit };
 
-        // A removed member exits at every start, and a lone old member waits for its peers. A failed etcd without data has never joined.
+        // A removed member's etcd exits at every start, and a member left out of a restore hangs while it waits for its old peers. A failed
+        // etcd without data was never a member.
         bool WasRemoved(EtcdNode node) =>
             (node.HasLeft || node.IsUnresponsive || node is { HasStopped: true, HasData: true }) && !ListsMachine(current, node);
 
@@ -56,8 +57,8 @@ internal static class CurrentEtcd
     }
 
     /// <summary>
-    /// True if both follow the same leader and neither omits it from its member list. After a second restore at one address, the restored
-    /// member can follow an old leader that it does not list.
+    /// True if both nodes follow the same leader, and neither node's member list omits that leader. The list matters after a second restore
+    /// at the same address: the restored member can then follow an old leader that it does not list.
     /// </summary>
     private static bool HaveSameLeader(EtcdNode node, EtcdNode witness) =>
         node.Status!.LeaderId == witness.Status!.LeaderId && !OmitsLeader(node) && !OmitsLeader(witness);

@@ -7,7 +7,7 @@ namespace Slipway.Core.Daemon;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonRecord
 {
-    /// <summary>The part of a spec whose checksum is <see cref="Policies"/>.</summary>
+    /// <summary>The key of the network policies among the parts of a spec. Their checksum is stored in <see cref="Policies"/>.</summary>
     internal const string PoliciesPart = "all/policies";
 
     /// <summary>Set by 'slipway pause'.</summary>
@@ -98,8 +98,8 @@ public sealed record DaemonRecord
         };
 
     /// <summary>
-    /// Records that a run starts to apply these parts. Until a changed part is confirmed, neither its new nor its previous version counts
-    /// as applied.
+    /// Records that a run starts to apply these parts of the spec. Until the run confirms a changed part, neither its new nor its previous
+    /// version counts as applied.
     /// </summary>
     /// <param name="only">Selects the parts within the run's scope; null for all.</param>
     internal DaemonRecord BeginToApply(IReadOnlyDictionary<string, string> parts, Func<string, bool>? only = null) =>

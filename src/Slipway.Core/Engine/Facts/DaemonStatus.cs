@@ -15,7 +15,7 @@ public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> H
     /// <summary>The commands that approve the pending installs.</summary>
     public IReadOnlyList<string> Approvals { get; init; } = [];
 
-    /// <summary>The installs of <see cref="Approvals"/>.</summary>
+    /// <summary>The pending installs that the commands in <see cref="Approvals"/> approve.</summary>
     internal IReadOnlyList<ReinstallRequest> Requests { get; init; } = [];
 
     /// <summary>Set by 'slipway resume': each pause, hold and failure that it has cleared.</summary>

@@ -2,7 +2,7 @@ namespace Slipway.Core.Observing;
 
 /// <summary>
 /// Finds nodes whose next boot would start a different system than the running one. A choice in the boot menu lasts for one boot, so an
-/// image that does not boot stays the default. The installer would then keep that image and overwrite the working system.
+/// image that does not boot stays the default. The next upgrade would then keep the broken image and overwrite the working system.
 /// </summary>
 internal static class DefaultBootEntry
 {
@@ -11,13 +11,15 @@ internal static class DefaultBootEntry
         FindReported(seen) is { } next && LastUpgrade.Find(seen, local) is { } last && RunsPreviousEntry(last) ? next : null;
 
     /// <summary>
-    /// Returns a default entry of another version that no recorded upgrade explains; else null. The variable may be left over from an
-    /// earlier installation, and Talos ignores it if its file is missing (bootloader/sdboot, ProbeWithCallback).
+    /// Returns the default entry if it has another Talos version and no recorded upgrade explains it; else null. The EFI variable may be
+    /// left over from an earlier installation, and Talos ignores it if the entry's file is missing (bootloader/sdboot, ProbeWithCallback).
     /// </summary>
     public static string? FindUnexplained(NodeObservation? seen, LocalObservation local) =>
         FindReported(seen) is { } next && !HasVersion(next, seen!.Talos!) && FindOther(seen, local) is null ? next : null;
 
-    /// <summary>Returns the consequence of a reboot for a node with another default entry; empty for any other node.</summary>
+    /// <summary>
+    /// Describes what a reboot would start if the node's default boot entry is not the running system; otherwise returns nothing.
+    /// </summary>
     public static IEnumerable<string> DescribeReboot(NodeObservation? seen, LocalObservation local)
     {
         if (FindOther(seen, local) is { } entry)
@@ -47,7 +49,10 @@ internal static class DefaultBootEntry
         last.Progress is UpgradeProgress.AwaitsReboot or UpgradeProgress.RunsFormer
         && string.Equals(last.Seen.Boot!.Entry, last.Mark.Former.Entry, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Entries have names such as <c>Talos-v1.13.9.efi</c> and <c>Talos-v1.13.9~1.efi</c>.</summary>
+    /// <summary>
+    /// True if the boot entry is for this Talos version. Entries have names such as <c>Talos-v1.13.9.efi</c> and
+    /// <c>Talos-v1.13.9~1.efi</c>.
+    /// </summary>
     private static bool HasVersion(string entry, ReleaseVersion talos) =>
         entry.Equals($"Talos-{talos}.efi", StringComparison.OrdinalIgnoreCase)
         || entry.StartsWith($"Talos-{talos}~", StringComparison.OrdinalIgnoreCase);

@@ -10,8 +10,8 @@ namespace Slipway.Core.Etcd;
 public static class EtcdBootstrap
 {
     /// <summary>
-    /// Returns whether the cluster's etcd was ever started. Null if that is unknown: either control planes that may be members are
-    /// unreachable, or configured machines list no member and no run from this state folder saw them blank.
+    /// Returns whether the cluster's etcd was ever started, or null if that is unknown. Without proof of a start, it is unknown in two
+    /// cases: a control plane is unreachable, or a machine is configured and this state folder has no bootstrap record.
     /// </summary>
     public static bool? HasHappened(ClusterSpec spec, ObservedState observed)
     {
@@ -56,7 +56,9 @@ public static class EtcdBootstrap
     /// True for an unreachable worker before the bootstrap. A worker needs a certificate from trustd, which it may reach only at a virtual
     /// IP, and Talos assigns that address only while etcd runs (controllers/secrets/api.go, controllers/network/operator/vip.go).
     /// </summary>
-    /// <remarks>A wiped worker is excluded: a run that keeps it waits for it before the bootstrap.</remarks>
+    /// <remarks>
+    /// A worker that was wiped for a reinstall is excluded, because a run that includes that worker waits for it before the bootstrap.
+    /// </remarks>
     internal static bool MayBeWaitingForBootstrap(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         node.Role == NodeRole.Worker
         && observed.Nodes.GetValueOrDefault(node.Name) is { IsSilent: true }

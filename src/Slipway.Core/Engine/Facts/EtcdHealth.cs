@@ -19,8 +19,8 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     public bool HasQuorum => Members is not null && MayFail >= 0;
 
     /// <summary>
-    /// True only with positive evidence: a control plane reports that its etcd has stopped or has no leader, no member sees a leader, and
-    /// none timed out or is starting. If both this and <see cref="HasQuorum"/> are false, the quorum is unknown.
+    /// True if the quorum is known to be lost: a control plane reports that its etcd has stopped or has no leader, no member sees a leader,
+    /// and none timed out or is starting. If both this and <see cref="HasQuorum"/> are false, the quorum is unknown.
     /// </summary>
     public bool HasLostQuorum =>
         Nodes.All(node => !node.IsLate && !node.IsStarting && node.Status?.LeaderId is null)
@@ -35,7 +35,9 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     /// <summary>True if the control planes run two clusters. <see cref="Members"/> is null if neither is known to be current.</summary>
     internal bool IsSplit { get; init; }
 
-    /// <summary>True if a member does not respond, and too few others are left to form a quorum with it.</summary>
+    /// <summary>
+    /// True if no member is up, a member's etcd times out, and at most half of the control planes could be part of a quorum.
+    /// </summary>
     internal bool AwaitsQuorum =>
         Up == 0 && Nodes.Any(node => node.IsUnresponsive) && 2 * Nodes.Count(node => node.MayFormQuorum) <= Nodes.Count;
 
@@ -52,7 +54,10 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
         return restore?.IsUndoneBy(Nodes) == true ? EtcdAdvice.ForUndoneRestore([.. UnreachableNodes]) : null;
     }
 
-    /// <summary>Returns the conflict if a snapshot might not have the current data.</summary>
+    /// <summary>
+    /// Returns the conflict that could make a snapshot contain outdated data; null if there is none, or if the current cluster of a split
+    /// is known.
+    /// </summary>
     internal Advice? FindSnapshotConflict(RestoreRecord? restore) => IsSplit && Members is not null ? null : FindConflict(restore);
 
     private IEnumerable<string> UnreachableNodes =>

@@ -12,7 +12,10 @@ internal static class EtcdMemberIds
 {
     public static string ForBootstrap(IEnumerable<string> peerUrls) => Compute(peerUrls, "etcd-cluster");
 
-    /// <summary>Talos passes no cluster token to a restore (Talos: system/services/etcd.go, recoverFromSnapshot).</summary>
+    /// <summary>
+    /// Computes the ID of a member restored from a snapshot. Talos passes no cluster token to a restore (Talos: system/services/etcd.go,
+    /// recoverFromSnapshot).
+    /// </summary>
     public static string ForRestore(IEnumerable<string> peerUrls) => Compute(peerUrls, "");
 
     public static string PeerUrl(string address) =>

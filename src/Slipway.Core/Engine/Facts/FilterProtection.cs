@@ -7,7 +7,7 @@ namespace Slipway.Core.Filter;
 /// Whether the XDP filter on one node protects against floods. All views show this result. The state depends only on what the node reports;
 /// the spec only selects the next step.
 /// </summary>
-/// <param name="Cause">Why the protection is limited; null if the filter protects with priority for stake.</param>
+/// <param name="Cause">Why the protection is limited; null if the filter drops floods and gives priority to staked senders.</param>
 internal sealed record FilterProtection(FilterState State, string? Cause)
 {
     private static readonly ReleaseVersion s_limitsWithoutStake = new(0, 7, 0);
@@ -34,7 +34,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     public string Label =>
         State == FilterState.ProtectingWithPriority ? "protecting with priority for stake" : $"{State}".ToLowerInvariant();
 
-    /// <summary>True if the agent has a fault, which neither a mode nor an image fixes.</summary>
+    /// <summary>True if the agent has a fault that changing the filter's mode or the node's image does not fix.</summary>
     private bool IsFaulty { get; init; }
 
     private bool IsAgentStopped { get; init; }
@@ -64,7 +64,8 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             .ToDictionary(node => node.Name, node => Decide(seen.GetValueOrDefault(node.Name)).WithStep(spec, node));
 
     /// <summary>
-    /// Decides the protection of a running node. A stopped agent overrides its last status, which still looks current for a while.
+    /// Determines the protection of a running node. If the agent is stopped, its last status is ignored, because that status still looks
+    /// current for a while.
     /// </summary>
     /// <param name="agent">Null if the node has no readable status.</param>
     public static FilterProtection Decide(bool hasExtension, bool isStopped, FilterAgentObservation? agent) =>

@@ -46,7 +46,7 @@ public sealed record LocalObservation
     /// <summary>The nodes that a run has wiped for a reinstall that has not finished.</summary>
     public IReadOnlySet<string> Wiped { get; init; } = new HashSet<string>();
 
-    /// <summary>The targets of a recent run that has not succeeded. Nodes among them may be rebooting.</summary>
+    /// <summary>The targets of a recent run that is still running or did not succeed. Nodes among them may be rebooting.</summary>
     internal IReadOnlySet<string> InProgress { get; init; } = new HashSet<string>();
 
     /// <summary>The upgrade annotations by Node name; null until Kubernetes has responded.</summary>
@@ -93,7 +93,9 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     /// <summary>Stored instead of an image if the node did not boot the new image.</summary>
     public const string Former = "the image from before its last upgrade";
 
-    /// <summary>Stored instead of an image if a wiped machine got its config but still runs the image of its previous role.</summary>
+    /// <summary>
+    /// Stored instead of an image if a wiped machine got its config but still runs the image that it had before the wipe.
+    /// </summary>
     internal const string BeforeWipe = "the image from before it was wiped";
 
     /// <summary>Extensions that the node had before that upgrade and lacked after it; null for none.</summary>
@@ -111,7 +113,7 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Left { get; init; }
 
-    /// <summary>The upgrade's mark; null in records from older releases and in records of installs.</summary>
+    /// <summary>A copy of the Node's upgrade annotation; null in records of installs, and in records from older Slipway releases.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal UpgradeMark? Mark { get; init; }

@@ -20,7 +20,10 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
-    /// <summary>True to force field conflicts. Slipway's own records must be written even if someone else has restored them.</summary>
+    /// <summary>
+    /// True to force server-side apply conflicts. Slipway must be able to write its records even after another field manager has restored
+    /// them.
+    /// </summary>
     internal bool ForcesConflicts { get; init; }
 
     /// <summary>Creates a manifest with the ID read from the object; missing parts of the ID are empty.</summary>

@@ -7,13 +7,14 @@ internal static class ManifestPatch
 {
     /// <summary>
     /// Creates the JSON merge patch (RFC 7386) that turns <paramref name="live"/> into <paramref name="wanted"/>; empty when they are
-    /// equal. It keeps the status and added metadata, also of a pod template. It removes defaults, which the API server fills in again.
+    /// equal. The patch keeps the status, and any metadata that was added to the object or its pod template. It removes defaulted fields,
+    /// which the API server fills in again.
     /// </summary>
     public static JsonObject Create(JsonObject wanted, JsonObject live)
     {
         var patch = Create(wanted, live, keepsAdded: false);
         patch.Remove("status");
-        // Charts also give a namespace to cluster-scoped objects.
+        // Do not patch the namespace: charts also set it on cluster-scoped objects, which have none.
         if (patch["metadata"] is JsonObject metadata && metadata.Remove("namespace") && metadata.Count == 0)
         {
             patch.Remove("metadata");

@@ -42,8 +42,8 @@ internal static class MemoryBoot
             return $"its kernel has {argument.Split('=')[0]}=, which only a boot medium sets";
         }
 
-        // GRUB has a BOOT partition. Talos derives Uki from the EFI variable that the installer writes last, so a kexec preserves it
-        // (controllers/runtime/security_state.go).
+        // A disk with EFI but no BOOT partition is laid out for systemd-boot, not GRUB. Talos derives Uki from the EFI variable that the
+        // installer writes last, so Uki stays true after a kexec (controllers/runtime/security_state.go).
         var labels = system.Content?.Split(", ") ?? [];
         return labels.Contains("EFI") && !labels.Contains("BOOT") && seen.Boot.Uki == false
             ? $"{system.Device} is partitioned for systemd-boot, but the EFI variable LoaderEntryDefault names no entry of Talos "

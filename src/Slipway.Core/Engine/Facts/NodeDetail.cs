@@ -29,7 +29,9 @@ public sealed record NodeDetail
     /// <summary>The routes, excluding those that the kernel adds for the node's addresses; null if the node does not report them.</summary>
     public IReadOnlyList<RouteObservation>? Routes { get; init; }
 
-    /// <summary>Addresses, with prefix length, from the kernel's command line, the platform or the config: none that DHCP gave.</summary>
+    /// <summary>
+    /// The addresses, with prefix length, from the kernel command line, the platform or the machine config. DHCP addresses are excluded.
+    /// </summary>
     public IReadOnlyList<string> StaticAddresses { get; init; } = [];
 
     public IReadOnlyList<CounterObservation> Counters { get; init; } = [];
@@ -93,7 +95,10 @@ public sealed record ServiceObservation(string Id, string State, bool? Healthy, 
         : LastEvent is not null ? $"{State}: {Excerpt.Clean(LastEvent, LongestWords)}"
         : State;
 
-    /// <summary>Talos quotes up to 512 bytes of the service's log.</summary>
+    /// <summary>
+    /// The maximum length of a quoted message, in characters. It leaves room for the up to 512 bytes of the service's log that Talos
+    /// quotes.
+    /// </summary>
     private const int LongestWords = 800;
 }
 

@@ -50,7 +50,9 @@ public sealed record NodeObservation
     /// <summary>The endpoint that forwarded the calls; null if the node responded at its own address.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>The node's maintenanceAddress, if its blank machine responded there instead of at the node's address.</summary>
+    /// <summary>
+    /// The node's maintenanceAddress, if the machine responded there in maintenance mode instead of at the node's address; otherwise null.
+    /// </summary>
     internal string? Lease { get; init; }
 
     /// <summary>For an unreachable node: how the blank machine at its maintenanceAddress differs from the expected machine.</summary>
@@ -84,7 +86,7 @@ public sealed record NodeObservation
     /// <summary>MachineStatus.ready; false on every node until a CNI runs.</summary>
     public bool Ready { get; init; }
 
-    /// <summary>Names of MachineStatus' unmet conditions.</summary>
+    /// <summary>The unmet conditions of MachineStatus, each with its reason.</summary>
     public IReadOnlyList<UnmetCondition> Unmet { get; init; } = [];
 
     /// <summary>The config as it was last submitted and saved on disk.</summary>
@@ -149,7 +151,7 @@ public sealed record NodeObservation
     /// <summary>Talos' error for the last failed install attempt, which it retries automatically. Reported from Talos 1.14 on.</summary>
     public string? InstallFailure { get; init; }
 
-    /// <summary>True if the machine is in maintenance mode, even if its fingerprint does not match.</summary>
+    /// <summary>True if the machine is blank, that is, in maintenance mode, even if its fingerprint does not match the spec.</summary>
     internal bool IsBlank => this is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
 
     /// <summary>

@@ -3,14 +3,16 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>The observed state of one validator in the spec: its pod on each node, and which pod has the staked identity.</summary>
+/// <summary>
+/// The observed state of one validator in the spec: its pod (member) on each node, and which member is the holder of the staked identity.
+/// </summary>
 /// <param name="VoteAccount">The vote account; null for a non-voting validator, whose identity is not queried.</param>
 /// <param name="Members">The pods, including those on nodes that the spec no longer lists.</param>
 internal sealed record PairObservation(string Name, string Namespace, string? VoteAccount, IReadOnlyList<PairMember> Members)
 {
     /// <summary>
-    /// The term in the validator's ConfigMap, which revokes holder records of earlier terms. It is 0 if the ConfigMap has none; see
-    /// <see cref="HasHadHolder"/>.
+    /// The term in the validator's ConfigMap: a counter that increases with each identity switch. Holder records with a lower term are
+    /// revoked. It is 0 if the ConfigMap has none; see <see cref="HasHadHolder"/>.
     /// </summary>
     public long Term { get; init; }
 
@@ -37,14 +39,16 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public JsonObject? Service { get; init; }
 
     /// <summary>
-    /// The newest term in the ConfigMap or in the holder records, because the ConfigMap may have been lost or restored. A spare's record is
-    /// ignored, because it is written before a switch.
+    /// The highest term (switch counter) in the ConfigMap or the holder records. The records count because the ConfigMap may have been lost
+    /// or restored. Records in the state "spare" are ignored, because they are written before a switch.
     /// </summary>
     public long NewestTerm => Math.Max(Term, HolderRecord.FindNewestTerm(Members.Select(member => member.Record ?? member.DiskRecord)));
 
     public bool HasHadHolder => NewestTerm > 0;
 
-    /// <summary>True if the ConfigMap has no term, and an unreadable disk may have a newer term than the other disks.</summary>
+    /// <summary>
+    /// True if the current term (switch counter) is unknown: the ConfigMap has none, and a member's holder record could not be read.
+    /// </summary>
     public bool IsTermUnknown => Term == 0 && Members.Any(member => member.IsUnread);
 
     /// <summary>The members that have started with the staked identity, or would do so, newest term first.</summary>
@@ -59,17 +63,21 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
         ];
 
     /// <summary>
-    /// If there are two holders, the one with the older term. The two keep making each other exit, so usually only the holder records
-    /// reveal both.
+    /// If several members claim the staked identity, the member with the oldest claim; otherwise null. Two clients with one identity keep
+    /// making each other exit, so usually only the holder records reveal both.
     /// </summary>
     public PairMember? Rival => Claimants is [_, .., var oldest] ? oldest : null;
 
     /// <summary>
-    /// The only member that currently runs with the staked identity, regardless of its record, excluding the <see cref="Rival"/>.
+    /// The member that runs with the staked identity, regardless of its holder record; null if none or several do. The <see cref="Rival"/>
+    /// is not counted.
     /// </summary>
     public PairMember? Voter => Members.Where(member => IsStaked(member) && member != Rival).ToList() is [var only] ? only : null;
 
-    /// <summary>The member that would start with the staked identity, once the ConfigMap has its term.</summary>
+    /// <summary>
+    /// The member whose holder record names it as the holder in the newest term (switch counter); null if there is none. It starts with the
+    /// staked identity once the ConfigMap has the same term.
+    /// </summary>
     public PairMember? Recorded
     {
         get
@@ -79,7 +87,8 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
                 return null;
             }
 
-            // An unread disk may have a newer term, so the record then counts only if its member runs with the identity.
+            // A holder record that could not be read may be newer. This record then counts only if its member runs with the staked
+            // identity.
             return IsTermUnknown && !IsStaked(newest) ? null : newest;
         }
     }
@@ -92,7 +101,7 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
         Members.Any(member => member.IsStopped)
         && Members.All(member => member.IsStopped || (member.Problem is null && member != Voter && member != Recorded));
 
-    /// <summary>True if every member responds, and none runs with the staked identity.</summary>
+    /// <summary>True if every member reports its identity, and none runs with the staked identity.</summary>
     public bool IsSeenVacant => Identity is not null && Members.All(member => member.Identity is not null && !IsStaked(member));
 
     public bool IsStaked(PairMember member) => Identity is not null && member.Identity == Identity;
@@ -156,7 +165,10 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>Why the node cannot be relied on to start or terminate the pod; null if it can.</summary>
     public string? Loss { get; init; }
 
-    /// <summary>True if no command in the pod has completed, so that only the votes can show whether the client works.</summary>
+    /// <summary>
+    /// True if the pod could not be queried, because the command timed out or the kubelet did not respond. Only the votes on chain can then
+    /// show whether the client works.
+    /// </summary>
     public bool IsOutOfSight => Problem is not null && (Kubelet != KubeletSign.Answered || HasTimedOut);
 
     public bool IsUnread => Problem is not null && DiskRecord is null;
@@ -226,24 +238,26 @@ internal sealed record VoteProgress(long Slot, long Newest, long Final, long Las
 }
 
 /// <summary>
-/// A one-line file in the ledger folder that decides whether the pod starts with the staked identity. It is stored next to the vote history
-/// that it applies to, so neither a reboot nor an etcd restore changes it.
+/// A one-line file in the ledger folder that decides whether the pod is the holder, that is, whether it starts with the staked identity. It
+/// is stored next to the vote history that it applies to, so neither a reboot nor an etcd restore changes it.
 /// </summary>
-/// <param name="Term">A counter that increases with each switch.</param>
-/// <param name="Text">The whole line. A step runs on the node only if the file still has this line.</param>
+/// <param name="Term">A counter that increases with each switch of the staked identity.</param>
+/// <param name="Text">The whole line. A step of a switch runs on the node only if the file still has this line.</param>
 internal sealed record HolderRecord(string State, long Term, string Text)
 {
     public const string Holder = "holder";
 
-    /// <summary>The state of a member that gave up the identity in this term, and keeps its vote history from that moment.</summary>
+    /// <summary>The state of a member that gave up the staked identity and keeps its vote history from that moment.</summary>
     public const string Released = "released";
 
-    /// <summary>The state of a member that has not had the identity in this term.</summary>
+    /// <summary>
+    /// The state of a member that has not had the staked identity since the switch with this record's <see cref="Term"/>.
+    /// </summary>
     public const string Spare = "spare";
 
     /// <summary>
-    /// The node was the holder when 'validator empty' deleted its ledger. It starts without the identity, and its vote history is not used
-    /// again, because the next ledger may be that of another Solana cluster.
+    /// True if the node was the holder when 'validator empty' deleted its ledger. The node starts without the staked identity. Its vote
+    /// history is not used again, because the next ledger may be that of another Solana cluster.
     /// </summary>
     public bool IsEmptiedHolder => State == Released && Text.EndsWith(" emptied", StringComparison.Ordinal);
 
@@ -263,7 +277,9 @@ internal sealed record HolderRecord(string State, long Term, string Text)
     public static long FindNewestTerm(IEnumerable<HolderRecord?> records) =>
         records.Where(record => record?.State != Spare).Max(record => record?.Term) ?? 0;
 
-    /// <summary>Parses a term of at most 15 digits, so that every shell can compare it and its successor.</summary>
+    /// <summary>
+    /// Parses a term (switch counter); null if it is invalid. The limit of 15 digits lets every shell compare and increment the number.
+    /// </summary>
     public static long? TryTerm(string? text) =>
         text is { Length: <= 15 } && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : null;
 }

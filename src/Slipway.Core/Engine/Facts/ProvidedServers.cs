@@ -6,7 +6,10 @@ internal enum ServerKind
     Ntp,
 }
 
-/// <summary>In ascending order of precedence. Talos' defaults rank below these sources, and the machine config ranks above them.</summary>
+/// <summary>
+/// Where a node's DNS or NTP servers come from, in ascending order of precedence. Talos' defaults rank below these sources, and the machine
+/// config ranks above them.
+/// </summary>
 internal enum ServerSource
 {
     KernelArgument,

@@ -58,7 +58,8 @@ public sealed record ReinstallApproval(string Node, string Digest, string By, Da
     public bool IsUsed { get; init; }
 
     /// <summary>
-    /// True if the approval has expired. A time in the future expires too, because the operator's clock may be ahead of the daemon's.
+    /// True if the approval has expired. An approval dated that far in the future counts as expired too, because the operator's clock may
+    /// be ahead of the daemon's.
     /// </summary>
     internal bool HasExpired(DateTimeOffset now) => (now - Given).Duration() >= Life;
 

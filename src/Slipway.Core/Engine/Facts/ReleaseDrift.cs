@@ -4,7 +4,7 @@ namespace Slipway.Core.Cilium;
 
 /// <summary>Changes of a release's objects that were made outside helm.</summary>
 /// <param name="Edits">
-/// The differences from Helm's manifest to the live objects, with secrets masked. Each change's document is the object.
+/// The differences between Helm's manifest and the live objects, with secrets masked. The document field of each change names the object.
 /// </param>
 /// <param name="Gap">Why an object could not be compared; null when all were.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

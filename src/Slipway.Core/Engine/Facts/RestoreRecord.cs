@@ -36,7 +36,7 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
     /// <summary>The record that applies again if this restore is abandoned before the previous data is deleted.</summary>
     public RestoreRecord? Earlier { get; init; }
 
-    /// <summary>The restore is so old that a new outage or a new restore is unlikely to be related to it.</summary>
+    /// <summary>True if the restore is so old that a new outage or a new restore is unlikely to be related to it.</summary>
     [JsonIgnore]
     public bool HasExpired { get; init; }
 
@@ -46,7 +46,10 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
     /// <summary>Returns true if the node's member ID shows that it has the data from before this restore.</summary>
     public bool IsOldMember(EtcdNode? node) => node?.Status is { } status && InEffect?.PreviousMembers.Contains(status.MemberId) == true;
 
-    /// <summary>Returns a warning about a node that this restore left out, unless it is part of a quorum.</summary>
+    /// <summary>
+    /// Returns a warning that a node which the restore left out may still have the previous data; null for other nodes, and if the node is
+    /// an active etcd member.
+    /// </summary>
     public string? FindDataWarning(EtcdNode? node) =>
         node is { IsUp: false } && InEffect?.Dead.Contains(node.Node) == true
             ? $"the last restore left out {node.Node}: unless it was reinstalled since, it has the data from before that restore"

@@ -12,7 +12,7 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
     public static SpecHistory Empty { get; } = new([]);
 
     /// <summary>Records that a run has applied a spec, or has found it applied.</summary>
-    /// <param name="revision">The applied revision, with the run's own checkout.</param>
+    /// <param name="revision">The applied revision. Its checkouts contain the state directory of this run.</param>
     /// <param name="changesCluster">False for a run without changes, which does not show that its spec is newer than the last one.</param>
     public SpecHistory With(SpecRevision revision, bool changesCluster)
     {

@@ -88,8 +88,8 @@ internal sealed record UpgradeMark
     }
 
     /// <summary>
-    /// True if this upgrade is unfinished and started from the system that <paramref name="other"/> installed. This mark is then newer even
-    /// with a lower revision, because an etcd restore rolls back the Node's revision.
+    /// True if this upgrade is unfinished and started from the system that <paramref name="other"/> installed. This mark is then the newer
+    /// of the two, even if its <see cref="Revision"/> is lower because an etcd restore rolled back the annotation.
     /// </summary>
     public bool Follows(UpgradeMark other) => New is null && other.New == Former && other.Image != Image;
 
@@ -130,7 +130,9 @@ internal enum UpgradeProgress
 /// <param name="Content">Checksum of its schematic, extensions and kernel arguments.</param>
 internal sealed record BootedSystem(string Talos, string Content, string? Entry = null)
 {
-    /// <summary>True if the system booted without something that it was installed to provide.</summary>
+    /// <summary>
+    /// True if the upgrade to this system failed its checks, for example because of a wrong Talos version or a missing extension.
+    /// </summary>
     public bool HasFailed { get; init; }
 
     public static BootedSystem From(NodeObservation seen)

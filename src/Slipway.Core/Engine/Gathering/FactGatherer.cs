@@ -4,7 +4,7 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Observes the local machine, the nodes and the cluster, and stores the results in the run's facts. Changes nothing.</summary>
 /// <param name="others">Nodes outside the run that a plan also observes.</param>
-/// <param name="objects">The readers of Kubernetes objects, one for each phase of a day-0 run.</param>
+/// <param name="objects">The readers of Kubernetes objects, one for each phase of 'up' that reads any.</param>
 internal sealed class FactGatherer(
     LocalFacts local,
     NodeFacts nodes,

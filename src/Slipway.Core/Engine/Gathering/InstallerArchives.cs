@@ -46,7 +46,7 @@ internal static class InstallerArchives
             }
             : archive.Seen;
 
-    /// <summary>Ignores the version suffix, which the image's builder chooses.</summary>
+    /// <summary>True if major, minor and patch version are equal. The suffix is ignored, because the image's builder chooses it.</summary>
     private static bool IsSame(ReleaseVersion one, ReleaseVersion other) =>
         (one.Major, one.Minor, one.Patch) == (other.Major, other.Minor, other.Patch);
 

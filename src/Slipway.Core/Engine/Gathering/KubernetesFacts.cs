@@ -76,8 +76,8 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
                 }
                 catch (SlipwayException error) when (error.Reason != FailureReason.PermissionDenied)
                 {
-                    // Either the API became unavailable or the query itself is at fault. If an immediate retry also throws, it is the
-                    // query.
+                    // Retry once to find the cause. If the API became unavailable, the retry returns that reason and the wait continues. If
+                    // the query itself is at fault, the retry throws again.
                     return await TryGatherAsync(gather, token);
                 }
             },

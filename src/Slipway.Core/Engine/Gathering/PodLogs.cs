@@ -7,7 +7,7 @@ internal static class PodLogs
 {
     public const string Folder = "/var/log/pods";
 
-    /// <summary>Returns the logs of a container's last two starts, the newest first.</summary>
+    /// <summary>Returns the paths of the log files of a container's last two starts, newest first.</summary>
     /// <param name="names">The files in the container's folder.</param>
     public static List<string> SelectLastStarts(string folder, IReadOnlyList<string> names) =>
         [.. names.Where(name => NumberOf(name) >= 0).OrderByDescending(NumberOf).Take(2).Select(name => $"{folder}/{name}")];

@@ -98,7 +98,7 @@ internal static partial class ArrayRules
         var found = string.Join(", ", arrays.Select(Describe));
         return new ChangeRefusal(
             [node.Name],
-            // The address prevents the refusals of identical machines from being merged. Each machine needs its own commands.
+            // The address in the message keeps the refusals of identical machines from being merged. Each machine needs its own commands.
             $"Talos cannot write to {string.Join(", ", used.Select(disk => disk.Device))} of {node.Address}: in use by {found}",
             "disks that no RAID array or LVM volume uses",
             found,
@@ -120,7 +120,10 @@ internal static partial class ArrayRules
             ? name.Groups["group"].Value.Replace("--", "-", StringComparison.Ordinal)
             : null;
 
-    /// <summary>LVM joins group and volume with a dash, and doubles the dashes in their names.</summary>
+    /// <summary>
+    /// Extracts the volume group from a device-mapper symlink. LVM joins group and volume with a dash, and doubles the dashes in their
+    /// names.
+    /// </summary>
     [GeneratedRegex("^/dev/disk/by-id/dm-name-(?<group>(?:[^-]|--)+)-[^-]", RegexOptions.CultureInvariant)]
     private static partial Regex VolumeLink();
 }

@@ -165,7 +165,7 @@ internal static class DataLossRules
 
     /// <summary>Finds another node in the spec whose identity matches the machine.</summary>
     public static NodeSpec? FindOwner(ClusterSpec spec, NodeSpec node, NodeObservation seen) =>
-        // Some boards share UUIDs and serial numbers, so a node's own identity takes precedence.
+        // Some boards share UUIDs and serial numbers, so other nodes are searched only if this node has no identity in the spec.
         node.Identity.IsEmpty
             ? spec.Nodes.FirstOrDefault(other =>
                 other.Name != node.Name
@@ -175,8 +175,8 @@ internal static class DataLossRules
             : null;
 
     /// <summary>
-    /// Refuses a spec that lacks etcd members. Such a spec is outdated, so its other entries may be wrong too. The exception is the
-    /// removal, by name, of a control plane that the spec lacks.
+    /// Returns a refusal if etcd has members that are not in the spec. Such a spec is outdated, so its other entries may be wrong too. The
+    /// check is skipped if the node being removed is itself a control plane that is not in the spec.
     /// </summary>
     public static ChangeRefusal? FindUnknownMembers(ClusterSpec spec, NodeSpec leaving, ObservedState observed)
     {
@@ -216,7 +216,10 @@ internal static class DataLossRules
         );
     }
 
-    /// <summary>Looks for signs of control planes that the spec lacks, because etcd cannot list its members without a quorum.</summary>
+    /// <summary>
+    /// Returns a refusal if there are signs of control planes that are not in the spec. Used when etcd has no quorum and so cannot list its
+    /// members.
+    /// </summary>
     /// <param name="discovered">Hostnames of the control planes that Talos' cluster discovery knows.</param>
     public static ChangeRefusal? FindUnknownControlPlanes(ClusterSpec spec, EtcdHealth health, IEnumerable<string> discovered)
     {

@@ -35,8 +35,9 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
             : null;
 
     /// <summary>
-    /// An unreachable validator may still vote, and only an operator can confirm that its machine is off. So only a node that does not vote
-    /// can lose its name, and only to a blank machine: a running machine is already another node.
+    /// Returns a refusal if the name belongs to another machine whose Node is not Ready. The exception is a blank machine that takes the
+    /// name of a node without a voting validator. An unreachable validator may still vote, and only an operator can confirm that its
+    /// machine is off. A running machine is refused because it is already another node.
     /// </summary>
     private ChangeRefusal? FindUnreachableNode()
     {

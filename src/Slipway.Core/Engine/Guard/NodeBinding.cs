@@ -12,7 +12,7 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     /// <summary>The Node with the node's name, whichever machine it belongs to.</summary>
     public KubernetesNode? Registered => cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
 
-    /// <summary>Null if the UUID of the Node or of the machine is unknown.</summary>
+    /// <summary>Whether the Node and the machine have the same UUID; null if either UUID is unknown.</summary>
     public bool? HasSameUuid => NameRules.HasSameUuid(Registered, node, machine);
 
     /// <summary>
@@ -48,8 +48,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     }
 
     /// <summary>
-    /// Returns a refusal if the node is declared dead because its address in the spec is unreachable, while the cluster lists it at another
-    /// address. The machine at that address may be a replacement that is only down for a moment.
+    /// Returns a refusal to treat a node as dead if its address in the spec is unreachable, but the cluster lists the node at another
+    /// address. The machine at that other address may be a replacement that is only down for a moment.
     /// </summary>
     public static ChangeRefusal? FindRefusalForDead(ClusterSpec spec, NodeSpec node, ClusterObservation cluster)
     {
@@ -117,8 +117,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
             return null;
         }
 
-        // A replacement machine keeps the private address, and some boards have no UUID. So a mismatch in either the UUID or the addresses
-        // is enough, if the Node's boot ID also differs from the machine's.
+        // A replacement machine keeps the private address, and some boards have no UUID. So if the boot IDs differ, one more sign is
+        // enough: a different UUID, or different addresses if a UUID is unknown.
         var hasForeignSign = HasSameUuid == false || (HasSameUuid is null && HasOtherAddresses);
         var isOtherBoot = machine.BootId is not null && ready.BootId is not null && ready.BootId != machine.BootId;
         return ForeignNode is not null || (hasForeignSign && isOtherBoot) ? Refuse(ready) : null;

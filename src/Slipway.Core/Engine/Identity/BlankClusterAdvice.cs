@@ -3,8 +3,8 @@ using Slipway.Core.Identity;
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// Decides what can follow when every control plane is blank: a restore of the previous cluster, or a new cluster. Only the operator
-/// knows which of the two is wanted.
+/// Advises what to do when every control plane is in maintenance mode: restore the previous cluster, or create a new cluster. Only the
+/// operator knows which of the two is wanted.
 /// </summary>
 internal static class BlankClusterAdvice
 {
@@ -35,7 +35,10 @@ internal static class BlankClusterAdvice
         return null;
     }
 
-    /// <summary>Returns a command that confirms all blank machines at once, because a run without etcd cannot skip any of them.</summary>
+    /// <summary>
+    /// Returns the 'up' command that installs the blank machines, with all required fingerprints. They are confirmed at once, because a run
+    /// without etcd cannot skip any machine.
+    /// </summary>
     public static NextStep Install(ClusterSpec spec, ObservedState observed, AdvisedCommand up)
     {
         if (AreConfirmed(spec, observed))

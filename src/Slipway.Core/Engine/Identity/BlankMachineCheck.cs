@@ -12,8 +12,8 @@ namespace Slipway.Core.Identity;
 public static partial class BlankMachineCheck
 {
     /// <summary>
-    /// Explains in hints that a fingerprint can change without a reboot (Talos: controllers/secrets/api.go, reconcileMaintenance). The
-    /// console prints its usage line with <c>--cert-fingerprint</c> once and never updates it.
+    /// The hint that a fingerprint can change without a reboot (Talos: controllers/secrets/api.go, reconcileMaintenance). It points to a
+    /// log line, because the console prints its <c>--cert-fingerprint</c> usage line once and never updates it.
     /// </summary>
     public const string KeyRenewal =
         "A machine in maintenance mode creates a new key at each boot, every 12 hours, when its clock is set, and when its address or "

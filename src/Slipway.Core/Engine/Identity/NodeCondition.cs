@@ -31,7 +31,9 @@ internal enum NodeState
     /// <summary>A running control plane that the current etcd no longer lists. It cannot rejoin until it is wiped.</summary>
     StaleMember,
 
-    /// <summary>The state is unclear: the node may be booting, slow or rejecting us, or it died within the last minute.</summary>
+    /// <summary>
+    /// The state is unclear: the node may be booting, slow or rejecting Slipway's requests, or it went down within the last minute.
+    /// </summary>
     Unknown,
 }
 
@@ -41,7 +43,9 @@ internal enum NodeState
 /// </summary>
 internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 {
-    /// <summary>Null for a running node. Never contains a fingerprint, which must be read from the machine's console.</summary>
+    /// <summary>
+    /// The problem and its fix; null for a running node. Never contains a fingerprint, which must be read from the machine's console.
+    /// </summary>
     public Advice? Advice { get; private init; }
 
     public string? Problem => Advice?.Cause;
@@ -61,7 +65,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     /// <summary>
     /// True if the node is missing and a run can continue without it: always for a worker, and for a control plane while etcd has a quorum.
-    /// False if another node of the cluster has its address, because other entries in the spec may then be wrong too.
+    /// False if another node of the cluster runs at this node's address, because other entries in the spec may then be wrong too.
     /// </summary>
     public bool CanBeSpared { get; private init; }
 

@@ -21,7 +21,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     {
         get
         {
-            // A later run would have uncordoned a node that came back with its previous system.
+            // The upgrade counts as unfinished only while Slipway's cordon remains. If the node had come back with its previous system, a
+            // later run would have uncordoned it.
             var isDrained = Observed.Cluster.NodeFor(Node)?.IsCordonedByUs ?? true;
             var marks = Observed.Nodes.GetValueOrDefault(Node.Name) is { } seen ? Observed.Local.FindMarks(seen) : [];
             return isDrained && marks.MaxBy(mark => mark.Revision) is { IsWritten: true, New: null, IsLeft: false } last ? last : null;
@@ -77,7 +78,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return leftover.After("etcd accepts a new member only while all its members run");
         }
 
-        // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot until etcd has three members.
+        // Limit 'up' to this node if a run for the whole cluster would stop first: at another unconfirmed machine, or at a control plane
+        // that cannot reboot until etcd has three members.
         var pinned = Spec.Nodes.Where(other => other.Role == NodeRole.ControlPlane || other.MaintenanceFingerprint is not null);
         var hasUnconfirmed = BlankMachineCheck.Find(Spec, pinned, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
@@ -144,7 +146,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>
     /// Returns the options for an unreachable node. It never advises powering on a control plane that etcd does not list.
     /// </summary>
-    /// <param name="powerOn">The words that ask the operator to bring the machine back.</param>
+    /// <param name="powerOn">The instruction that asks the operator to start the machine.</param>
     public NextStep BringBack(string powerOn)
     {
         if (UnfinishedUpgrade is { } upgrade && !IsUnlisted)

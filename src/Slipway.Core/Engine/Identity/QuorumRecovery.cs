@@ -214,8 +214,9 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     }
 
     /// <summary>
-    /// True if it is safe to power on the control plane. If the last restore excluded it, its disk may hold the previous cluster. It must
-    /// have rejoined since then if all the other control planes respond and etcd still has no leader.
+    /// True if it is safe to power on the control plane. If the last restore excluded this node, its disk may hold the previous etcd
+    /// cluster. It is then safe only if the restore has finished and the etcd of every restored control plane responds: etcd can lack a
+    /// leader in that state only because this node has rejoined since.
     /// </summary>
     private bool MayBeStarted(NodeSpec node)
     {

@@ -6,8 +6,8 @@ namespace Slipway.Core.Identity;
 internal static class SkippedNodes
 {
     /// <summary>
-    /// The suffix of a warning about a node. It refers to 'status' because only that command and errors check whether the fix would be
-    /// refused.
+    /// The suffix of a warning about a node. It refers to 'slipway status' instead of giving the fix, because warnings do not check whether
+    /// a fix would be refused; 'status' and errors do.
     /// </summary>
     public const string SeeFix = "see the fix with 'slipway status'";
 

@@ -7,7 +7,8 @@ using Slipway.Core.Serialization;
 namespace Slipway.Core.Journal;
 
 /// <summary>
-/// Writes a run's journal.ndjson and the other files in its directory. Effects are flushed to disk before the call returns.
+/// Writes a run's journal.ndjson and the other files in its directory. Each line about an effect (a change that the run makes) is flushed
+/// to disk before the call returns.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileJournal : IJournal, IDisposable

@@ -37,7 +37,7 @@ public static class JournalReader
         return [.. (begun.Count > 0 ? begun : runs).Select(run => run.Path)];
     }
 
-    /// <summary>Returns the runs that a later run may resume, which excludes those that took no lock.</summary>
+    /// <summary>Returns the runs that a later run may resume. Runs that did not take the state directory's lock are excluded.</summary>
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
@@ -145,7 +145,8 @@ public static class JournalReader
         ReadActions(runFolder).Any(action => $"{action["kind"]}" == "create" && $"{action["target"]}" == target);
 
     /// <summary>
-    /// Reads the actions that the run started. They are taken from its events, which include the action in every journal format.
+    /// Reads the actions that the run started. It reads them from the run's events, because only events include the action in the journals
+    /// of all Slipway releases.
     /// </summary>
     private static IEnumerable<JsonObject> ReadActions(string runFolder) =>
         Lines(runFolder)

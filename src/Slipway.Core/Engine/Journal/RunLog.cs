@@ -41,7 +41,7 @@ internal sealed class RunLog(IReporter reporter, TimeProvider time) : IReporter
     public void ReportWait(NodeSpec node, string state, TimeSpan timeout, string? detail = null) =>
         Report(new NodeProgress(node.Name, state, detail) { Time = time.GetUtcNow(), Timeout = timeout });
 
-    /// <summary>A notice that matters only while its phase runs.</summary>
+    /// <summary>Reports a notice that matters only while the current phase runs.</summary>
     public void Remark(string message) => Report(new Notice(false, message) { Time = time.GetUtcNow(), IsRemark = true });
 
     public void Notice(string message, bool warning = false) => Report(new Notice(warning, message) { Time = time.GetUtcNow() });

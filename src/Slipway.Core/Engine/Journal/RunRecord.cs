@@ -5,7 +5,7 @@ namespace Slipway.Core.Journal;
 
 /// <summary>The record of one past run.</summary>
 /// <param name="Unfinished">Effects that started but neither completed nor failed, because the run was interrupted.</param>
-/// <param name="Finished">False when the run was killed.</param>
+/// <param name="Finished">False if the run was killed or is still running.</param>
 /// <param name="DamagedLines">Lines that could not be read.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunRecord(string Folder, int Effects, IReadOnlyList<JournalLine> Unfinished, bool Finished, int DamagedLines)

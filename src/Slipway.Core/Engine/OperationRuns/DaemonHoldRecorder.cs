@@ -5,10 +5,11 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Records an operator's run in the daemon's record, so that the daemon does not undo it. The first write precedes the first change, so
-/// even a killed run puts the daemon on hold. Writes nothing if the cluster has no such record, and never fails the run.
+/// Records an operator's run in the <see cref="DaemonRecord"/>, so that the daemon does not undo the run. The first write precedes the
+/// first change, so even a killed run puts the daemon on hold, which stops its repairs. Writes nothing if the cluster has no such record,
+/// and never fails the run.
 /// </summary>
-/// <param name="isWholeUp">True for a run that applies the spec to the whole cluster, which releases all holds.</param>
+/// <param name="isWholeUp">True for a run that applies the spec to the whole cluster. Such a run clears all holds.</param>
 internal sealed class DaemonHoldRecorder(
     OperatorRunInfo work,
     bool isWholeUp,

@@ -4,8 +4,8 @@ namespace Slipway.Core.Operating;
 
 /// <summary>Writes and recognizes the reasons of the holds that an operator's command stores in the <see cref="DaemonRecord"/>.</summary>
 /// <remarks>
-/// These sentences are a storage format. A hold has no other key, so rewording a sentence would keep the holds that earlier releases
-/// stored from being released.
+/// These sentences are a storage format, and a hold has no other key. If a sentence were reworded, holds that earlier Slipway versions
+/// stored could no longer be found and cleared.
 /// </remarks>
 internal sealed class HoldReason
 {

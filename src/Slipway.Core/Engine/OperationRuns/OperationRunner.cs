@@ -24,7 +24,8 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     public bool HoldsLock { get; init; }
 
     /// <summary>
-    /// True for a validator identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> guards it.
+    /// True for a validator identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> keeps two switches
+    /// from running at once.
     /// </summary>
     internal bool IsRescue { get; init; }
 
@@ -34,7 +35,10 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <inheritdoc cref="Note"/>
     public Action<string> Warn { get; init; } = _ => { };
 
-    /// <summary>Receives the warnings about skipped nodes when a run ends with another error. Must not print them at once.</summary>
+    /// <summary>
+    /// Receives the warnings about skipped nodes when a run fails with an unrelated error. The callback must store them for later output,
+    /// not print them immediately.
+    /// </summary>
     internal Action<IReadOnlyList<PlanWarning>> HoldSkipWarnings { get; init; } = _ => { };
 
     /// <summary>
@@ -49,7 +53,10 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <summary>Serializes the approved plan for plan.json in the run's directory.</summary>
     public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, RunJson.Default.Plan);
 
-    /// <summary>Checks an error's advice against the cluster, given a context for the whole spec; null leaves advice unchecked.</summary>
+    /// <summary>
+    /// Checks that an error's suggested command would work in the cluster, and returns the error with corrected advice. It gets a context
+    /// for the whole spec. Null leaves advice unchecked.
+    /// </summary>
     internal Func<RunContext, SlipwayException, CancellationToken, Task<SlipwayException>>? CheckAdvice { get; init; }
 
     /// <summary>Performs a dry run: returns the proposal, including any refusal. Takes no lock and changes nothing.</summary>
@@ -170,7 +177,8 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var proposal = await operation(readOnly, cancellationToken);
         proposal = proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
 
-        // 'up' adds the notice itself, because it is the only command that may run before the cluster exists.
+        // Warn if the spec may be out of date. 'up' adds this notice itself, because it is the only command that may run before the cluster
+        // exists.
         if (proposal is { Refusal: null, Plan.IsEmpty: false, Phases: { IsUp: false, Work.AppliesSpec: true } })
         {
             proposal = proposal with { Plan = await SpecHistoryStore.For(readOnly).AddNoticeAsync(proposal.Plan, cancellationToken) };

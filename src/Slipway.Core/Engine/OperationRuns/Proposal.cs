@@ -20,7 +20,9 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>Warnings about the command, shown with those of the plan. They are not part of the plan's JSON or of its record.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Message for an empty plan that covers only part of the cluster; null when it covers all.</summary>
+    /// <summary>
+    /// The message to show for an empty plan that covers only part of the cluster; null if the plan covers the whole cluster.
+    /// </summary>
     public string? Unchanged { get; init; }
 
     /// <summary>The refusal to use if the approver is not a person. Set when the plan needs a manual check.</summary>

@@ -10,6 +10,6 @@ internal sealed record OperatorRunInfo(string Command)
     /// <summary>True if the run deliberately leaves the cluster in a state that no spec describes.</summary>
     public bool LeavesSpec { get; init; }
 
-    /// <summary>The commands that this run undoes. Their holds on the daemon are released.</summary>
+    /// <summary>The commands that this run undoes. The holds that those commands put on the daemon are cleared.</summary>
     public IReadOnlyList<string> Undoes { get; init; } = [];
 }

@@ -74,7 +74,10 @@ public static class ApplyCost
     private static bool IsRefusedLive(ConfigChange change) =>
         change.IsInLegacyDocument && !LivePaths.Any(path => ConfigPaths.IsBelow(change.Path, path));
 
-    /// <summary>Up to Talos 1.13 containerd reads registry credentials only when it starts; from 1.14 on Talos restarts it.</summary>
+    /// <summary>
+    /// True if the change affects registry credentials. Up to Talos 1.13, containerd reads them only when it starts; from 1.14 on, Talos
+    /// restarts containerd.
+    /// </summary>
     private static bool IsRegistryAuth(ConfigChange change) =>
         change.DocumentKind == "RegistryAuthConfig"
         || (

@@ -46,14 +46,15 @@ internal sealed partial record ChecksumForm(Func<NodeImage, string?> SelectInsta
             return config;
         }
 
-        // Without the appended mode, the current checksum for mode 'observe' would equal an earlier release's checksum for mode 'guard'. A
-        // daemon in mode 'guard' would then mistake an operator's change to 'observe' for its own spec, and undo the change.
+        // Append the mode so that this release's checksum for mode 'observe' differs from an earlier release's checksum for mode 'guard',
+        // which was rendered as 'observe'. Otherwise a daemon in mode 'guard' would treat an operator's change to 'observe' as the spec it
+        // already has, and undo the change.
         return ObservesWithoutStake ? Quarantine().Replace(Mode().Replace(config, "observe"), "") : $"{config}\0{desired.Spec.Xdp.Mode}";
     }
 
     /// <summary>
-    /// True if earlier releases forced XDP mode 'observe' on this node. They rejected a spec that names no installer, so they stored no
-    /// checksum for such a spec.
+    /// True if earlier Slipway releases forced XDP mode 'observe' on this node. False for an installer that 'up' builds: those releases
+    /// rejected a spec without an installer, so they stored no checksum for it.
     /// </summary>
     private static bool WasForcedToObserve(ClusterSpec spec, NodeSpec node, NodeImage image) =>
         spec.Xdp.Stake is null && AgentConfigJson.IsWanted(spec, node) && !image.IsBuiltByUp;

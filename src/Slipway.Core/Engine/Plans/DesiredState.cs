@@ -99,7 +99,7 @@ public sealed record DesiredState
     internal DesiredState LimitTo(IReadOnlySet<(string Phase, string Target)> steps) =>
         this with
         {
-            // The firewall step does not put a node in scope, so a node whose firewall is only opened gets no other change.
+            // A firewall step does not put its node in scope. A node that only needs its firewall opened therefore gets no other change.
             Scope = steps.Where(step => step.Phase != PhaseIds.Firewalls).Select(step => step.Target).ToHashSet(),
             Steps = steps,
         };

@@ -1,6 +1,9 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>Describes a product that runs in a newer version than the spec names, for example because another tool upgraded it.</summary>
+/// <summary>
+/// Describes a product, such as Talos or Cilium, that runs a newer version than the spec names, for example because another tool upgraded
+/// it.
+/// </summary>
 /// <param name="Setting">The key of the spec, such as <c>talos.version</c>.</param>
 internal sealed record Downgrade(string Product, string Setting, ReleaseVersion Runs, ReleaseVersion Wanted)
 {

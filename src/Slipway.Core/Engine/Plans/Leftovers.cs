@@ -49,8 +49,9 @@ public static class Leftovers
     }
 
     /// <summary>
-    /// True if the member has the node's address but another name, and the node has no etcd data. Talos replaces only a member of the same
-    /// name, and etcd accepts no second member at one address (Talos: services/etcd.go, addMember).
+    /// True if the member keeps the node from joining etcd: it has the node's address but another name, and the node has no etcd data.
+    /// Talos replaces only a member of the same name, and etcd accepts no second member at one address (Talos: services/etcd.go,
+    /// addMember).
     /// </summary>
     private static bool BlocksJoin(EtcdMember member, NodeSpec node, ClusterObservation seen) =>
         member.IsOn(node)

@@ -13,7 +13,7 @@ namespace Slipway.Core.Configs;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkTrial(TimeSpan Length, string? Refusal, bool AheadOfReboot = false)
 {
-    /// <summary>Talos' own default (constants.ConfigTryTimeout).</summary>
+    /// <summary>The default length of a trial, which is the same as in Talos (constants.ConfigTryTimeout).</summary>
     public static TimeSpan Usual { get; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the trial for these changes, or null if none of them affects the network.</summary>

@@ -21,7 +21,8 @@ internal static class PendingVolumes
             return [];
         }
 
-        // Unchanged volumes count too, because a failed volume blocks their creation until it is fixed.
+        // Unchanged volumes that are missing count too. A failed volume blocks their creation, so Talos creates them once this change fixes
+        // the failed volume.
         return wanted.FindAll(volume => IsNew(volume) || IsMissing(volume));
 
         bool IsNew(ConfigVolume volume) => active.TrueForAll(other => other.Label != volume.Label);

@@ -37,13 +37,19 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>Conditions that a run would wait for or fail on, although it has nothing to change there.</summary>
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
-    /// <summary>The subset of <see cref="Warnings"/> that a verdict, an error or another finding may duplicate in other words.</summary>
+    /// <summary>
+    /// The <see cref="Warnings"/> that a view may omit, because its overall result, an error or another finding can report the same
+    /// problem.
+    /// </summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
 
     /// <summary>The reasons why 'up' would refuse this plan. Each is also one of the <see cref="Warnings"/>.</summary>
     internal IReadOnlyList<ChangeRefusal> Refusals { get; init; } = [];
 
-    /// <summary>The first of the <see cref="Warnings"/> if the spec may be out of date. Views print it before anything else.</summary>
+    /// <summary>
+    /// The warning that the spec may be out of date; null if there is none. It is the first of the <see cref="Warnings"/>, and views print
+    /// it before anything else.
+    /// </summary>
     internal string? SpecNotice { get; init; }
 
     /// <summary>True if no node could be observed, so that an empty plan does not mean that the cluster is up to date.</summary>
@@ -100,7 +106,10 @@ internal sealed record PlanWarning(string Text)
     /// <summary>The fix for the <see cref="Node"/>. An error that gives the same fix replaces the warning.</summary>
     public string? Fix { get; init; }
 
-    /// <summary>The fault of the <see cref="Validator"/> that makes this warning redundant; null if any fault does.</summary>
+    /// <summary>
+    /// The fault of the <see cref="Validator"/> that this warning describes. A view omits the warning if it reports that fault; if this is
+    /// null, any fault of the validator replaces the warning.
+    /// </summary>
     public Advice? Advice { get; init; }
 }
 

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>The effect of a machine's wipe on one disk.</summary>
+/// <summary>The effect of a wipe, an install or a config change on one disk.</summary>
 /// <param name="Size">Bytes.</param>
 /// <param name="Lost">The data that is deleted; null for a disk that is kept as it is.</param>
 /// <param name="Volume">The volume that the spec puts on the disk; null for none.</param>
@@ -69,7 +69,7 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
             }
         }
 
-        // A volume that takes a whole disk has no label.
+        // A volume that takes a whole disk has no label, so any LUKS disk or disk of unknown content may hold it.
         bool MayHold(DiskObservation disk, ConfigVolume volume) =>
             FindHolder(seen, volume.Label) is not null
                 ? Labels(disk.Content).Contains(volume.Label)

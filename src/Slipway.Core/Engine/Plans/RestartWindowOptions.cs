@@ -16,7 +16,8 @@ public sealed record RestartWindowOptions
     public TimeSpan MinIdleTime { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How long the identity holder must vote with new settings before its spare gets them too. Producing a block ends the wait early.
+    /// How long the node with the staked identity must vote with new settings before its spare gets them too. Producing a block ends the
+    /// wait early.
     /// </summary>
     internal TimeSpan TrialTime { get; init; } = TimeSpan.FromSeconds(30);
 

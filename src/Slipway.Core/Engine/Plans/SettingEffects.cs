@@ -35,7 +35,10 @@ internal static class SettingEffects
         "machine.seccompProfiles",
     ];
 
-    /// <summary>A path starts with the kind of its document, except in the v1alpha1 document.</summary>
+    /// <summary>
+    /// The settings, each with the time at which it takes effect. A path starts with the kind of its document, except in the v1alpha1
+    /// document.
+    /// </summary>
     public static IReadOnlyList<(string Path, TakesEffect Effect)> All { get; } =
     [
         // runtime/v1alpha1/v1alpha1_sequencer_tasks.go

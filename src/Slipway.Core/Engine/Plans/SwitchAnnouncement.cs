@@ -1,6 +1,9 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>Adds to a plan whether the validator identity moves to the spare before an action stops the identity holder.</summary>
+/// <summary>
+/// Adds a note to each planned action that stops a validator of a pair. The note says whether the staked identity first moves to the other
+/// node.
+/// </summary>
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>

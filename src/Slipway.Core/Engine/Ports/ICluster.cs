@@ -16,7 +16,8 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// The endpoint's error while calls bypass it for a control plane's own address, or fail; null while the endpoint responds.
+    /// The error of the cluster endpoint while it is unreachable; null while it responds. Meanwhile, calls go to a control plane's own
+    /// address or fail.
     /// </summary>
     SlipwayException? EndpointFailure => null;
 

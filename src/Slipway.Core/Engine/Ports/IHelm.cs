@@ -49,7 +49,7 @@ public interface IHelm
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmTarget(string Release, string Namespace, KubernetesAccess Access);
 
-/// <param name="Values">The values as YAML. They are never written to disk, because the user's own values may contain secret keys.</param>
+/// <param name="Values">The values as YAML. They are never written to disk, because values from the spec may contain secret keys.</param>
 /// <param name="Progress">Called for each line that helm prints.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmUpgrade(ChartSource Chart, string ChartVersion, Sensitive Values, TimeSpan Timeout, Action<string> Progress)

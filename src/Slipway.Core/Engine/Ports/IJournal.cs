@@ -11,7 +11,7 @@ public interface IJournal
     /// <summary>The run's own folder, mode 0700.</summary>
     string Folder { get; }
 
-    /// <summary>Called before an effect. An unfinished effect is checked again by the next run.</summary>
+    /// <summary>Records that an effect (one change) is about to be made. The next run checks an unfinished effect again.</summary>
     EffectId Intend(string phase, string target, string summary);
 
     void Done(EffectId effect);

@@ -97,7 +97,9 @@ public interface ITalosNode : INodeServices
     /// </summary>
     Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken);
 
-    /// <summary>The names of the inline and downloaded manifests that a control plane has in its config, and has not applied.</summary>
+    /// <summary>
+    /// Returns the names of the inline and downloaded manifests that are in a control plane's config but that Talos has not applied yet.
+    /// </summary>
     Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>
@@ -237,8 +239,8 @@ public enum ImageStore
 public readonly record struct PulledImage(string Reference, bool DoesTheRest);
 
 /// <summary>
-/// The node's clock is between <paramref name="Earliest"/> and <paramref name="Latest"/>. It is a range because nodes report only the time
-/// of their last activity.
+/// A reading of a node's clock, which is between <paramref name="Earliest"/> and <paramref name="Latest"/>. It is a range because nodes
+/// report only the time of their last activity.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClockReading(DateTimeOffset Earliest, DateTimeOffset Latest);

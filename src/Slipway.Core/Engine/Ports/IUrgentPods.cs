@@ -1,6 +1,6 @@
 namespace Slipway.Core.Ports;
 
-/// <summary>Faster variants of two <see cref="ICluster"/> calls, for operations in which every second costs votes.</summary>
+/// <summary>Faster variants of two <see cref="ICluster"/> calls, for operations during which a validator misses votes.</summary>
 internal interface IUrgentPods
 {
     /// <summary>Like <see cref="IPods.ExecAsync"/>, but connects and starts the command before its input is known.</summary>

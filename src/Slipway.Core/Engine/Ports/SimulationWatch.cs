@@ -4,7 +4,7 @@ namespace Slipway.Core.Ports;
 
 /// <summary>
 /// Detects that a command is connected to a simulated cluster, whose nodes and Kubernetes API add a header to every response. The state is
-/// stored in an AsyncLocal, so that no connection or output of the command can be missed.
+/// stored in an AsyncLocal, so that every connection and output of the command can reach it.
 /// </summary>
 /// <remarks>
 /// Any server can send the header, so it may affect only how a result is worded and stored, never what is done to a cluster.
@@ -29,7 +29,7 @@ public sealed class SimulationWatch
     /// <summary>True once a simulated server has responded to the running command.</summary>
     public static bool IsSimulated => s_current.Value is { _seen: 1 };
 
-    /// <summary>Watches until the calling asynchronous method ends.</summary>
+    /// <summary>Starts watching for simulated responses. The watch lasts until the calling asynchronous method ends.</summary>
     /// <param name="onFirst">Called once, before the first simulated response is read.</param>
     public static void Start(Action onFirst) => s_current.Value = new SimulationWatch(onFirst);
 

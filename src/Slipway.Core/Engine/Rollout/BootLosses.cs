@@ -23,8 +23,8 @@ internal static class BootLosses
     }
 
     /// <summary>
-    /// Describes the kernel arguments and extensions that the node lacks, or returns null. It considers those that the spec still wants and
-    /// that the node either had before or is kept cordoned for.
+    /// Describes the kernel arguments and extensions that the node lacks after a reboot, or returns null. It checks only those that the
+    /// spec still wants, and that the node had before the reboot or lost in the upgrade for which it is kept cordoned.
     /// </summary>
     public static string? Find(ClusterSpec spec, NodeSpec node, NodeObservation before, NodeObservation seen, UpgradeRecord? held)
     {

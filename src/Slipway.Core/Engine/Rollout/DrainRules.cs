@@ -10,7 +10,9 @@ public static class DrainRules
     public static IReadOnlyList<NodePod> Leaving(IEnumerable<NodePod> pods) =>
         [.. pods.Where(pod => !pod.IsMirror && (pod.Owner != "DaemonSet" || pod.IsFinished))];
 
-    /// <summary>True if an evicted pod could start nowhere else. A disruption budget would then block a drain forever.</summary>
+    /// <summary>
+    /// True for a single-node cluster. An evicted pod could start nowhere else, so a disruption budget would block a drain forever.
+    /// </summary>
     internal static bool HasOnlyOneNode(ClusterSpec spec, ClusterObservation cluster) => spec.Nodes.Count == 1 && cluster.Nodes is [_];
 
     /// <summary>Finds the pods that match <c>policies.validatorPods</c>, or else the host-network pods on a validator's node.</summary>

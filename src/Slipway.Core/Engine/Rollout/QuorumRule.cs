@@ -15,7 +15,10 @@ internal static class QuorumRule
             "add a third control plane with 'slipway node add ADDRESS --control-plane', and install it with 'slipway up --node NAME'"
         );
 
-    /// <summary>A member that is further behind gets a copy of all data from the leader (etcd: DefaultSnapshotCatchUpEntries).</summary>
+    /// <summary>
+    /// How many raft entries a healthy member may lag. A member that is further behind needs a copy of all data from the leader (etcd:
+    /// DefaultSnapshotCatchUpEntries).
+    /// </summary>
     private const ulong MaxEntriesBehind = 5000;
 
     /// <summary>Returns why the node must not reboot, or null if it may. A rebooting member still counts toward the cluster size.</summary>
@@ -23,7 +26,7 @@ internal static class QuorumRule
     public static string? FindForReboot(IEnumerable<NodeSpec> controlPlanes, ObservedState observed, NodeSpec node)
     {
         var others = EvaluateMembers(controlPlanes, observed, node);
-        // A single member cannot reboot without an outage, so it is allowed to.
+        // Allow the only member of etcd to reboot, because waiting cannot avoid the outage.
         return others.Count == 0 ? null : FindRisk(others, others.Count(other => !other.IsLearner) + 1, isDead: false);
     }
 

@@ -9,7 +9,8 @@ internal sealed class BlankNodes
     private const string NeedsWindow = "its plan has an upgrade or a reboot, which waits for a maintenance window";
 
     /// <summary>
-    /// How often a waiting machine is checked. No watch reports its new key, which the operator would read from the console.
+    /// How often a machine that waits for an approval is checked. It may create a new key, which no watch reports, and the plan must match
+    /// the fingerprint on its console.
     /// </summary>
     private static readonly TimeSpan s_keyInterval = TimeSpan.FromMinutes(1);
 

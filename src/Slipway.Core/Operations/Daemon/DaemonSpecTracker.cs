@@ -13,7 +13,10 @@ internal sealed class DaemonSpecTracker(string checksum, bool isEdited)
 
     public string Checksum => checksum;
 
-    /// <summary>Puts this daemon on hold if another daemon has used a newer spec, as if an operator had run 'up' with that spec.</summary>
+    /// <summary>
+    /// Puts this daemon on hold, which stops its repairs, if another daemon has used a newer spec. The effect is the same as if an operator
+    /// had run 'up' with that spec.
+    /// </summary>
     public DaemonRecord HoldIfOutdated(DaemonRecord record, DateTimeOffset now)
     {
         if (record.Spec == checksum)

@@ -12,8 +12,9 @@ namespace Slipway.Core.Daemon;
 internal sealed record DaemonProcess(AppliedPartsTracker InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
 
 /// <summary>
-/// Splits the plan of 'up' into the actions that the daemon performs now and those that it holds. A repair restores the last applied spec,
-/// and can run on its own. The changes of a new spec run either all together or not at all.
+/// Splits the plan of 'up' into the actions that the daemon performs now and those that it holds (postpones or leaves to an operator). A
+/// repair restores the last applied spec, and can run independently of other actions. The changes of a new spec run either all together or
+/// not at all.
 /// </summary>
 internal sealed class RepairChoice
 {
@@ -65,7 +66,7 @@ internal sealed class RepairChoice
         _runsAllPhases = _held.Count == 0 && Disturbs;
         Desired = _runsAllPhases ? spec : Narrow(process.InForce);
 
-        // A narrowed spec has other configs, so its actions are planned again.
+        // If only some actions run, the desired state may have other configs than the spec, so plan its actions again.
         var actions = _runsAllPhases || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions;
         Plan = new Plan(actions, []);
     }
@@ -75,7 +76,9 @@ internal sealed class RepairChoice
 
     public Plan Plan { get; }
 
-    /// <summary>True if a run is needed. A talosconfig or kubeconfig alone causes one only if its certificate needs renewal.</summary>
+    /// <summary>
+    /// True if a run is needed. A pending talosconfig or kubeconfig starts a run by itself only if its certificate needs renewal.
+    /// </summary>
     public bool IsDue =>
         _allowed.Exists(action =>
             action.Phase != PhaseIds.Access

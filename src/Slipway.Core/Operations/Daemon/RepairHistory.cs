@@ -7,7 +7,7 @@ internal static class RepairHistory
 
     private const int MaxSpecs = 50;
 
-    /// <summary>Keeps the record small after an upgrade of many nodes.</summary>
+    /// <summary>The maximum number of settings recorded per repair. It keeps the record small after an upgrade of many nodes.</summary>
     private const int MaxSettings = 8;
 
     /// <summary>The delays after the first and the second failure. After a third failure, the action is not retried.</summary>
@@ -19,7 +19,10 @@ internal static class RepairHistory
         failure.Phase == action.Phase && failure.Target == action.Target;
 
     /// <summary>Records a new spec. Forgets the failures of actions that never started, because the new spec may fix their cause.</summary>
-    /// <param name="folder">The daemon's state directory. A spec applied from there is an earlier version of the daemon's own.</param>
+    /// <param name="folder">
+    /// The daemon's state directory. A spec that an operator applied from this directory is an earlier version of the daemon's spec, so its
+    /// hold is cleared.
+    /// </param>
     public static DaemonRecord Adopt(DaemonRecord record, string checksum, string folder)
     {
         if (record.Spec == checksum)
@@ -86,8 +89,8 @@ internal static class RepairHistory
     }
 
     /// <summary>
-    /// Checks whether the failed action may still be pending: its node is unknown or blank, or the plan can retry the action. A risky
-    /// action cannot be retried once the node has tried its image.
+    /// True if the failed action may still be pending: its node is unknown or blank, or the plan can retry the action. A risky upgrade is
+    /// not retried with an image that has already failed on the node.
     /// </summary>
     private static bool IsStillOpen(RepairFailure failure, Plan plan)
     {
@@ -98,8 +101,9 @@ internal static class RepairHistory
     }
 
     /// <summary>
-    /// Handles a failure whose action is no longer pending, or whose image the node has already tried. A risky action failed and yet took
-    /// effect, so the daemon stops instead of repeating the harm. Any other failure is forgotten.
+    /// Handles a failure whose action is no longer pending, or whose image has already failed on the node. A risky action then took effect
+    /// despite its failure, so the daemon stops retrying to avoid repeating the harm. For any other action, returns null to forget the
+    /// failure.
     /// </summary>
     private static RepairFailure? Settle(RepairFailure failure) => failure.IsRisky ? failure with { NextTry = null } : null;
 

@@ -67,8 +67,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         };
 
     /// <summary>
-    /// Finds a risk that makes a change from a new spec require an operator. A live change can be harmful too, and unlike a reboot it does
-    /// not wait for the validator.
+    /// Returns a risk for which a change from a new spec needs an operator, or null. Changes without a reboot are checked too: they can be
+    /// harmful, and do not wait for the validator's restart window.
     /// </summary>
     private string? FindRisk(PlannedAction action) =>
         action switch
@@ -89,8 +89,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     public bool IsNew(string part) => record.FindApplied(part) != _parts[part];
 
     /// <summary>
-    /// True if the action recreates a deleted network policy. Until a daemon has recorded the applied policies, a missing policy counts as
-    /// deleted if others exist.
+    /// True if the action probably recreates a deleted network policy: it creates a policy while other policies of Slipway exist. This
+    /// guess applies only until a daemon has recorded the applied policies.
     /// </summary>
     private bool IsDeletedPolicy(PlannedAction action) =>
         action.Kind == ActionKind.Create && record.Policies is null && observed.Cluster.OwnedPolicies.Count > 0;
@@ -127,7 +127,10 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         : observed.Cluster.ReleaseDrift.TouchesEnforcement ? "someone edited how Cilium enforces policies"
         : null;
 
-    /// <summary>Allows restoring the taints that the node's config already has. Without them a new Node would get no labels.</summary>
+    /// <summary>
+    /// Returns why the daemon must not set the node's taints, or null. It may restore the taints that the node's config already has,
+    /// because a new Node gets no labels until it has them.
+    /// </summary>
     private string? FindTaintObstacle(NodeSpec node)
     {
         if (IsNew(node.Name))

@@ -10,7 +10,10 @@ public sealed record RepairState
 
     public DaemonHold? Pause { get; init; }
 
-    /// <summary>Why the daemon makes no changes at all, such as a pause or an unreachable node; null if repairs may run.</summary>
+    /// <summary>
+    /// Why the daemon makes no changes at all, such as a pause or a part of the cluster that could not be observed; null if repairs may
+    /// run.
+    /// </summary>
     public string? Blocked { get; init; }
 
     public RepairRun? Running { get; init; }

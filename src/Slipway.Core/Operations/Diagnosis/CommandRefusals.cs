@@ -26,7 +26,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
 
     private ClusterSpec Spec => desired.Spec;
 
-    /// <summary>True if advice has a command that this class can plan.</summary>
+    /// <summary>True if the step suggests a command that this class can check.</summary>
     public static bool CanCheck(NextStep? step) => step?.Options.Any(option => IsKnown(option.Command)) == true;
 
     public IReadOnlyList<ChangeRefusal> Find(AdvisedCommand command)
@@ -95,7 +95,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
             return false;
         }
 
-        // No node is rebooted while one that an earlier run has taken down is not back.
+        // 'up' reboots no node until every node that an earlier run took down is back.
         var stopsReboots =
             observed.Cluster.NodeFor(node) is { IsCordonedByUs: true }
             && command.IsFullUp
@@ -114,7 +114,10 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
         return others.Append(NodeBinding.FindRefusalForRestore(Spec, observed)).OfType<ChangeRefusal>().Concat(installs);
     }
 
-    /// <summary>A restore checks the identity of every running machine, and the name of each one that it wipes.</summary>
+    /// <summary>
+    /// Returns a refusal if a restore would find another machine at the node's address. A restore checks the identity of every running
+    /// machine, and also the hostname of each control plane, because it wipes those.
+    /// </summary>
     private ChangeRefusal? FindOtherRunningMachine(NodeSpec node)
     {
         if (observed.Nodes.GetValueOrDefault(node.Name)?.Machine is not { Mode: NodeMode.Configured } machine)

@@ -84,8 +84,8 @@ internal sealed class DataGuard(
         IEnumerable<PlannedDisk> disksToCheck = PlannedDisk.ForConfig(node, seen, volumes);
         if (planned is { Cost: ActionCost.Install, Machine: null })
         {
-            // After an interrupted run, the machine may have been rebooting while the plan was made, so the plan shows no disks. Disks
-            // that hold nothing but Talos need no approval then; all others still do.
+            // After an interrupted run, the machine may have been rebooting while the plan was made, so the plan shows no disks. In that
+            // case, only disks that contain something other than Talos need an approval.
             disksToCheck = disksToCheck.Where(disk => disk.Holds is { Length: > 0 });
         }
 
@@ -251,8 +251,8 @@ internal sealed class DataGuard(
     }
 
     /// <summary>
-    /// Finds data loss that none of the node's approved actions shows. All of them count because, for example, the disk may be listed under
-    /// the config change that precedes an upgrade.
+    /// Returns a refusal for data loss that none of the node's approved actions shows. All of the node's actions count because, for
+    /// example, the disk may be listed under the config change that precedes an upgrade.
     /// </summary>
     private ChangeRefusal? FindUnapprovedLoss(PlannedAction action, IEnumerable<PlannedDisk> disks)
     {

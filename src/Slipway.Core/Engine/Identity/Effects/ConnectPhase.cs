@@ -6,7 +6,9 @@ namespace Slipway.Core.Identity.Effects;
 /// <summary>
 /// Determines the condition of every node. The run skips missing nodes that it does not need, and reports them at the end.
 /// </summary>
-/// <remarks>This phase removes nodes from the run, so it creates its helpers again after each step.</remarks>
+/// <remarks>
+/// This phase removes nodes from the run, so it creates its helpers for each use. A cached helper would keep the previous node list.
+/// </remarks>
 internal sealed class ConnectPhase(RunContext run) : Phase
 {
     private const string Answers = "the node responds on its Talos API";

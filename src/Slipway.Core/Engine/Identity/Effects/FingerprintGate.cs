@@ -79,8 +79,8 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
     }
 
     /// <summary>
-    /// True for a machine that Slipway has wiped, and for a new control plane without a fingerprint in the spec. In any other case,
-    /// another machine may have taken the node's address.
+    /// True if it is normal that the machine needs a confirmation: Slipway has wiped it, or it is a new control plane without a fingerprint
+    /// in the spec. In any other case, another machine may have taken the node's address.
     /// </summary>
     private static bool IsConfirmationExpected(NodeCondition condition, ObservedState observed) =>
         observed.Local.Wiped.Contains(condition.Node.Name)

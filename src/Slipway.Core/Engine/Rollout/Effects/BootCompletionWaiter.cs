@@ -8,7 +8,10 @@ internal sealed class BootCompletionWaiter(NodeWaiter waiter, DesiredState desir
 {
     public static BootCompletionWaiter For(RunContext run) => new(NodeWaiter.For(run), run.Wanted, run.Facts, run.Options);
 
-    /// <summary>Waits for the nodes that an earlier run took down, before the same change reaches the next ones.</summary>
+    /// <summary>
+    /// Waits until the nodes that an earlier run rebooted have finished booting, before the same change reaches the <paramref name="next"/>
+    /// nodes.
+    /// </summary>
     public async Task AwaitEarlierAsync(IReadOnlyList<NodeSpec> next, CancellationToken cancellationToken)
     {
         foreach (var node in next.Count == 0 ? [] : desired.NodesInScope.Except(next))

@@ -4,7 +4,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Rollouts;
 
-/// <summary>Holds a node back until the operator's <see cref="IRolloutCheck"/> passes.</summary>
+/// <summary>Delays a node's reboot until the operator's <see cref="IRolloutCheck"/> passes.</summary>
 internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder folder, RunLog log, RunClock clock)
 {
     private const string FilePrefix = "check-access-";
@@ -20,14 +20,15 @@ internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder
             return;
         }
 
-        // The check may need the pod network, which only recovers after the reboots that a failing check would block.
+        // Skip the check while the CNI is being replaced. It may need the pod network, which recovers only after these reboots.
         if (latest.Cluster.Nodes?.Any(other => other is { Ready: true, HasOldNetwork: true }) == true)
         {
             log.Report(node, "skipping the check command until the pod network is replaced");
             return;
         }
 
-        // The state directory may have no credentials yet, and the operator's own may belong to another cluster.
+        // Pass temporary credentials: the state directory may have none yet, and the operator's default files may belong to another
+        // cluster.
         using var kubeconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Kubernetes.ToKubeconfig());
         using var talosconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Talosconfig);
         var variables = new Dictionary<string, string> { ["KUBECONFIG"] = kubeconfig.Path, ["TALOSCONFIG"] = talosconfig.Path };

@@ -58,9 +58,9 @@ internal static class MemberData
         node.CopyFileAsync($"{EtcdSurvey.DatabaseFolder}/{EtcdSurvey.DatabaseFile}", target, cancellationToken);
 
     /// <summary>
-    /// True to request a snapshot instead of copying the database. Talos blocks a snapshot request while etcd is not running, and older
-    /// etcd versions cannot snapshot a learner. A slow member may be writing, which would make a copy inconsistent; but without a quorum it
-    /// commits nothing and may never respond.
+    /// True to request a snapshot; false to copy the database file. Talos blocks a snapshot request while etcd is not running, and older
+    /// etcd versions cannot snapshot a learner. An unresponsive member is copied only if there is no quorum: it then commits nothing and
+    /// may never respond. With a quorum it may be writing, which would make a copy inconsistent.
     /// </summary>
     public static bool GivesSnapshot(EtcdNode member, bool lacksQuorum) =>
         member.IsUnresponsive ? !lacksQuorum : member is { Status.IsLearner: false } or { IsLate: true };

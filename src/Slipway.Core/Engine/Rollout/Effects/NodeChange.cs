@@ -89,7 +89,7 @@ internal interface IValidatorGate
     Task AwaitLateAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>Validators go down in this order.</summary>
+/// <summary>The order in which a rollout takes validators down.</summary>
 internal enum ValidatorRank
 {
     /// <summary>A validator that is not running goes first, because it may need this change and others may be waiting for it.</summary>
@@ -97,7 +97,9 @@ internal enum ValidatorRank
 
     Ordinary,
 
-    /// <summary>The identity holder follows its spare, so that the change has been tested and the identity moves only once.</summary>
+    /// <summary>
+    /// The node with the staked identity goes after its spare, so that the change has been tested and the identity moves only once.
+    /// </summary>
     Holder,
 
     /// <summary>The validator or its partner is down or behind, so the wait for its turn may be long.</summary>

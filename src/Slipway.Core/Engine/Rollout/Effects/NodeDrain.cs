@@ -81,7 +81,8 @@ internal sealed class NodeDrain(
         var others = desired.Spec.Nodes.Except(next).Where(node => desired.Concerns(node.Name));
         foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
         {
-            // If several nodes went down together, those that still need the change are finished first.
+            // If an earlier run took several nodes down together, first finish those that still need the change, without waiting for this
+            // node.
             var hasInterruptedNext = next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true });
             if (!hasInterruptedNext)
             {
@@ -132,7 +133,7 @@ internal sealed class NodeDrain(
             EvictAsync(node, name, leaving.Except(validatorPods), block: null, cancellationToken)
         );
 
-        // EvictAsync lifts the block as soon as the eviction is granted. This scope lifts it in every other case.
+        // EvictAsync unblocks identity switches as soon as the eviction is granted. This scope unblocks them in every other case.
         await using var switchBlock = await BlockSwitchesOrUncordonAsync(node, cancellationToken);
         if (validatorPods.Count > 0)
         {
@@ -155,7 +156,7 @@ internal sealed class NodeDrain(
     {
         try
         {
-            // The validator's idle time may have passed while the other pods were evicted.
+            // Wait again: the gap before the validator's next leader slot may have passed while the other pods were evicted.
             await validators.AwaitTurnAsync(node, cancellationToken);
             return await validators.BlockSwitchesAsync(node, cancellationToken);
         }
@@ -215,8 +216,8 @@ internal sealed class NodeDrain(
     }
 
     /// <summary>
-    /// Finds the node's name in Kubernetes, and gives a kubelet that has just started the time to register. A node that Kubernetes does
-    /// not know is not taken down, since what runs on it cannot be found.
+    /// Finds the node's name in Kubernetes, and gives a kubelet that has just started time to register. Throws for a node that Kubernetes
+    /// does not know, because its pods cannot be found and evicted.
     /// </summary>
     /// <returns>Null if no drain is needed, or if this run installed the machine and it has not joined yet.</returns>
     private async Task<string?> FindNameAsync(NodeSpec node, CancellationToken cancellationToken)

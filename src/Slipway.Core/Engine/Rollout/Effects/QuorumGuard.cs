@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Prevents a control plane from going down while another one is down, which Talos stopped checking in 1.13. The exceptions are a cluster
-/// without etcd members, which has no quorum to lose, and a single member, which cannot reboot without an outage.
+/// Prevents a control plane from going down while another one is down. Talos no longer checks this from 1.13 on. There are two exceptions:
+/// a cluster without etcd members has no quorum to lose, and a single member cannot reboot without an outage.
 /// </summary>
 internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {

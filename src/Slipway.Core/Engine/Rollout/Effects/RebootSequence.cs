@@ -71,8 +71,8 @@ internal sealed class RebootSequence(
         };
         await AwaitQuorumAsync(reboot, stopBeforeDrain);
 
-        // Skip the operator's check for a node that an earlier run began to take down. It has already passed, and this node may be why it
-        // would fail now.
+        // Skip the operator's check for a node that an earlier run began to take down. The check passed in that run, and might fail now
+        // only because of this node.
         var isUnderWay = reboot.IsResumed || before.Stage is NodeStage.Upgrading or NodeStage.Rebooting;
         var isNewCluster = !guardsEtcd;
         if (!isNewCluster && !isUnderWay)
@@ -174,8 +174,8 @@ internal sealed class RebootSequence(
     }
 
     /// <summary>
-    /// Returns the node's Cilium agent if it restarted during the gates, which can take hours. That agent must not be mistaken for the
-    /// agent of the next boot.
+    /// Returns the node's Cilium agent if it restarted during the waits before the reboot, which can take hours. That agent must not be
+    /// mistaken for the agent of the next boot.
     /// </summary>
     private async Task<RestartedAgent?> FindRestartedAgentAsync(Reboot reboot, CancellationToken cancellationToken)
     {
@@ -267,7 +267,8 @@ internal sealed class RebootSequence(
         // agent.
         var previous = restarted is not null && restarted.BootId != booted.BootId ? restarted.Pod : reboot.Agent;
 
-        // An agent that was broken before any run took its node down may need a later phase of this run, so it is not awaited.
+        // Do not wait for an agent that was already broken before any run took its node down. A later phase of this run may be what repairs
+        // it.
         if (previous is not null && (previous.Ready || reboot.IsResumed))
         {
             await agents.WaitAsync(reboot.Node, previous, "then run the same command to continue", cancellationToken);

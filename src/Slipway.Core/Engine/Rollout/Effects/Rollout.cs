@@ -176,16 +176,16 @@ internal sealed class Rollout(
     }
 
     /// <summary>
-    /// Limits the workers that are down at once, including skipped ones, to half of all workers. Evicted pods need somewhere to run, or
-    /// their disruption budget blocks the next drain forever.
+    /// Returns how many workers may go down at once: at least one, and at most half of all workers, with skipped nodes counted as down.
+    /// Evicted pods need somewhere to run, or their disruption budget blocks the next drain forever.
     /// </summary>
     private int LimitConcurrency(int defaultLimit)
     {
         var workers = desired.Spec.Workers.Count();
         var skipped = desired.LeftOut.Count(node => desired.Concerns(node.Name));
 
-        // With a check command, default to one node at a time. If several nodes passed the check at once, it could not detect a problem
-        // between them.
+        // With a check command, default to one node at a time. Otherwise the check would not run between two nodes, and could not detect
+        // that the first one broke something.
         var limit = clock.Options.AtOnce ?? (clock.Options.Check is null ? defaultLimit : 1);
         return Math.Clamp((workers / 2) - skipped, 1, limit);
     }
@@ -209,6 +209,6 @@ internal sealed record RolloutTurn(NodeSpec Node, PlannedAction Action)
 
     public bool IsValidator => Node.Client != ValidatorClient.None;
 
-    /// <summary>Up to version 1.12, Talos drains a node itself during an upgrade.</summary>
+    /// <summary>True if Talos drains the node itself, as it does during an upgrade up to version 1.12.</summary>
     public bool DrainsItself(IFacts latest) => IsUpgrade && latest.Nodes[Node.Name].Talos?.IsAtLeast(1, 13) == false;
 }

@@ -27,8 +27,8 @@ public sealed class ClusterWatches
     internal bool IsKeyless { get; init; }
 
     /// <summary>
-    /// Checks the cluster without waiting for nodes that their watch cannot reach. Otherwise one dead machine would delay the detection of
-    /// every edit.
+    /// Checks the cluster without waiting for nodes whose watch has found them unreachable. Otherwise one dead machine would delay the
+    /// detection of every edit.
     /// </summary>
     public Task<ClusterStatus> CheckAsync(RunContext check, CancellationToken cancellationToken)
     {

@@ -17,7 +17,7 @@ namespace Slipway.Core.Daemon.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string, bool> hasKeys)
 {
-    /// <summary>Kubernetes limits a ConfigMap or Secret to 1 MiB.</summary>
+    /// <summary>The limit for the files in one ConfigMap or Secret. It stays a little below Kubernetes' limit of 1 MiB.</summary>
     private const int MaxBytes = 1000 * 1024;
 
     /// <summary>True to omit the secrets file and the chart.</summary>

@@ -7,8 +7,8 @@ namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>
 /// A daemon's name in Leases, which is unique among running daemons. It is derived from a file lock in the state directory. The kernel
-/// releases that lock when a process dies but not when it is frozen, so a restarted daemon inherits the name and Lease only from a dead
-/// daemon.
+/// releases that lock when a process dies, but not when it is frozen. A restarted daemon therefore reuses a name, and that name's Lease,
+/// only if the previous process is dead.
 /// </summary>
 internal sealed class DaemonName : IDisposable
 {

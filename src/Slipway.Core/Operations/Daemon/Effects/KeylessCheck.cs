@@ -35,7 +35,8 @@ internal static class KeylessCheck
         await nodes.ObserveEtcdAsync(cancellationToken);
         await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         await PolicyFacts.For(run).TryObserveAsync(cancellationToken);
-        // The nodes' CA is known, so a node of another cluster is not blamed on a missing secrets.yaml.
+        // Set HasSecrets because this daemon has the nodes' CA. Otherwise a node of another cluster would be reported as a missing
+        // secrets.yaml.
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot() with { Local = new() { HasSecrets = true } });
         var conditions = observed.Cluster.ApiReady ? ListConditions(run, observed).ToList() : [];
         var unmet = await Task.WhenAll(conditions.Select(one => OneShotVerifier.CheckAsync(one.Phase, one.Condition, cancellationToken)));
@@ -85,7 +86,9 @@ internal static class KeylessCheck
             _ => Verdict.Met,
         };
 
-    /// <summary>A validator's pod is ready only while the validator keeps up with its cluster.</summary>
+    /// <summary>
+    /// Checks that the validators' pods are ready. Such a pod is ready only while its validator keeps up with the Solana cluster.
+    /// </summary>
     private static async Task<Verdict> JudgeValidatorsAsync(RunContext run, CancellationToken cancellationToken)
     {
         var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);

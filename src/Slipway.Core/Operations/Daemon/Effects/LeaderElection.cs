@@ -17,9 +17,9 @@ public sealed record LeaderState(string Me, string? Leader, bool Leads)
 }
 
 /// <summary>
-/// Elects one leading daemon with a Lease. Other daemons take the Lease once they have seen it unchanged for its whole duration. The
-/// leader's term ends after two thirds of that duration, counted from before its last renewal was sent, so the machines' clocks need not
-/// agree.
+/// Elects one leading daemon with a Lease. Other daemons take the Lease once they have seen it unchanged for its whole duration. Without a
+/// renewal, the leader stops acting after two thirds of that duration, counted from before it sent its last renewal. The machines' clocks
+/// therefore need not agree.
 /// </summary>
 /// <param name="node">The node that this daemon runs on; null for a machine outside the cluster.</param>
 internal sealed class LeaderElection(string name, string? node, TimeSpan duration, TimeProvider time)
@@ -39,7 +39,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     /// <summary>Time between two calls of <see cref="StepAsync"/>.</summary>
     public TimeSpan Pause => duration / 6;
 
-    /// <summary>Null while this daemon must not act.</summary>
+    /// <summary>This daemon's current period of leadership; null while it is not the leader and must not act.</summary>
     public LeaderTerm? Term => _term is { IsOver: false } term ? term : null;
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     /// </summary>
     public async Task<LeaderState> StepAsync(Func<string, ILeases> leases, CancellationToken cancellationToken)
     {
-        // Limit each call, so that a hanging call leaves time for another before the term ends.
+        // Limit each call, so that a hanging call leaves time for another renewal before the leadership expires.
         using var limit = new CancellationTokenSource(duration / 3, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try

@@ -1,12 +1,15 @@
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>
-/// One round of repairs by the leader. Before each effect, it checks that the term has not ended, saves the journal, and refuses to take
-/// down the daemon's own node.
+/// One round of repairs by the leader. Before each change, it checks that this daemon is still the leader, saves the journal, and refuses
+/// to take down the node that this daemon runs on.
 /// </summary>
 internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns stored, OwnNode own, TimeProvider time) : ILeader, IDisposable
 {
-    /// <summary>Enough attempts to outlast the restart of an API server whose control plane got a new config.</summary>
+    /// <summary>
+    /// With two seconds between attempts, this allows about a minute: enough for an API server to restart after its control plane got a new
+    /// config.
+    /// </summary>
     private const int MaxAttempts = 30;
 
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2);
@@ -44,7 +47,9 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
         ThrowIfOver();
     }
 
-    /// <summary>Saves the results of the round's runs. If the term has ended, nothing is saved and the runs count as interrupted.</summary>
+    /// <summary>
+    /// Saves the results of the round's runs. If this daemon is no longer the leader, nothing is saved and the runs count as interrupted.
+    /// </summary>
     public async Task FinishAsync()
     {
         foreach (var run in _runs)

@@ -14,7 +14,7 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     /// <summary>Held during a run and while resigning, so that the Lease is never released during a run.</summary>
     private readonly SemaphoreSlim _idle = new(1);
 
-    /// <summary>The term in which the runs of previous leaders were fetched into the state directory.</summary>
+    /// <summary>The period of leadership for which the runs of previous leaders were already fetched into the state directory.</summary>
     private LeaderTerm? _fetchedForTerm;
 
     /// <summary>Creates an instance whose name survives a restart. The caller must not dispose the name before this object.</summary>
@@ -63,7 +63,10 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     /// <summary>True if this daemon runs on a node that is not in the spec. It then performs no reboot or upgrade.</summary>
     public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new OwnNode(spec, runsOn).IsKnown;
 
-    /// <summary>False if another replica would hold back the same actions, so that the two would hand over to each other forever.</summary>
+    /// <summary>
+    /// True if handing the leadership to another replica could help. False if that replica would be unable to perform the same actions, so
+    /// that the two would hand over to each other forever.
+    /// </summary>
     public bool CanHandOverHelp(ClusterSpec spec, Plan pending) =>
         new OwnNode(spec, runsOn).IsKnown && pending.Actions.All(action => FindMissingArchive(spec, action) is null);
 
@@ -105,7 +108,9 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
         }
     }
 
-    /// <summary>Ends the term. The semaphore is not disposed: it has no wait handle, and a stopping run still releases it.</summary>
+    /// <summary>
+    /// Ends this daemon's leadership. The semaphore is not disposed: it has no wait handle, and a stopping run still releases it.
+    /// </summary>
     public void Dispose() => _election.Term?.Dispose();
 
     private static string? FindMissingArchive(ClusterSpec spec, PlannedAction action)

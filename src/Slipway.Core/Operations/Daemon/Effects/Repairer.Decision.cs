@@ -5,7 +5,7 @@ namespace Slipway.Core.Daemon;
 /// <content>Decides from one check of the cluster whether a run is due.</content>
 public sealed partial class Repairer
 {
-    /// <summary>Publishes what the daemon holds back, and returns the run that it may start now.</summary>
+    /// <summary>Publishes the actions that the daemon may not perform now, and returns the run that it may start.</summary>
     /// <returns>Null when nothing is due.</returns>
     private async Task<DueRun?> DecideAsync(RunContext check, ClusterStatus seen, bool leads, CancellationToken cancellationToken)
     {
@@ -16,7 +16,8 @@ public sealed partial class Repairer
         _debounce = debounce;
         if (desired.Spec.Daemon.Policy == DaemonPolicy.Observe)
         {
-            // An observing daemon reads no record, so it would not learn that an operator has applied another spec.
+            // Forget the tracked spec. An observing daemon does not read the daemon record, so it would not learn that an operator has
+            // applied another spec.
             _inForce.Forget();
             _spec = null;
             Publish(new RepairState());

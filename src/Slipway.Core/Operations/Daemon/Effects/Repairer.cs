@@ -36,7 +36,10 @@ public sealed partial class Repairer(TimeProvider time)
 
     public RepairState State { get; private set; } = new();
 
-    /// <summary>Returns why another daemon must perform an action, or null. Called only for actions that all other rules allow.</summary>
+    /// <summary>
+    /// Returns why this daemon must leave an action to another daemon, or null if it may perform it. Called only for actions that all other
+    /// rules allow.
+    /// </summary>
     public Func<PlannedAction, string?> Hold { get; set; } = _ => null;
 
     /// <summary>False if no other daemon would perform the actions that <see cref="Hold"/> holds back.</summary>

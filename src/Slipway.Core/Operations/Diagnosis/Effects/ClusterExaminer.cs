@@ -66,7 +66,7 @@ public static class ClusterExaminer
 
     private static DoctorReport WithVerdict(DoctorReport report, ClusterVerdict verdict, IReadOnlyList<NodeCondition> conditions)
     {
-        // A node whose state is unknown keeps its own error, which is the best information about it.
+        // A node whose state is unknown keeps the error from its checkup, which is the best information about it.
         var absent = conditions.Where(one => one is { IsAway: true, State: not NodeState.Unknown }).ToDictionary(one => one.Node.Name);
         var nodes = report.Nodes.Select(node =>
         {
