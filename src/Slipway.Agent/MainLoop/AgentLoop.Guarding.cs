@@ -10,7 +10,7 @@ internal sealed partial class AgentLoop
     private readonly FloodGuard _guard = new(log, time);
     private readonly LossMeter _losses = new(folders.Proc, dataplane.MissedPackets);
     private readonly ValidatorSockets _sockets = new(time);
-    private Observation? _observation;
+    private TrafficObservation? _observation;
 
     private bool IsGuarding => _plan?.Mode == FilterMode.Guard;
 
@@ -111,7 +111,7 @@ internal sealed partial class AgentLoop
             return null;
         }
 
-        _observation ??= new Observation(counters, time);
+        _observation ??= new TrafficObservation(counters, time);
         return _observation.Advance(counters, hasStake: StakeGap is null && _interfaces.Any(nic => nic.Attach != "none"));
     }
 }

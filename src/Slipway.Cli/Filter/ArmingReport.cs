@@ -74,7 +74,7 @@ internal sealed record ArmingReport
             };
         }
 
-        var findings = ArmingRules.Check(report, filter, minObserved).OrderByDescending(finding => finding.Decision).ToList();
+        var findings = DropSafetyRules.Check(report, filter, minObserved).OrderByDescending(finding => finding.Decision).ToList();
         return report with { Findings = findings, Decision = findings is [var worst, ..] ? worst.Decision : ArmingDecision.Safe };
     }
 

@@ -20,7 +20,7 @@ internal sealed record InstallerRequest
 
     public required InstallerTag Tag { get; init; }
 
-    public required Delivery Delivery { get; init; }
+    public required InstallerDelivery Delivery { get; init; }
 
     public IReadOnlyList<ExtensionSource> Extensions { get; init; } = [];
 

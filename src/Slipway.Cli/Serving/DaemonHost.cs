@@ -85,11 +85,11 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
     {
         var forJournal = SystemdHelpers.IsSystemdService() && context.Environment.Variable("JOURNAL_STREAM") is not null;
         ConsoleFormatter lines = IsReadByPerson
-            ? new TerminalLogLines(context.Environment.Size.Width, context.Settings.Color, _time)
-            : new LogLines(forJournal);
+            ? new TerminalLogFormatter(context.Environment.Size.Width, context.Settings.Color, _time)
+            : new JsonLogFormatter(forJournal);
         logging.Services.AddSingleton<ConsoleFormatter>(new CommandLogFormatter(lines, _commands));
         logging
-            .AddConsole(console => console.FormatterName = LogLines.FormatName)
+            .AddConsole(console => console.FormatterName = JsonLogFormatter.FormatName)
             .AddFilter("Microsoft", LogLevel.Warning)
             .AddFilter("Microsoft.Hosting.Lifetime", IsReadByPerson ? LogLevel.Warning : LogLevel.Information);
     }

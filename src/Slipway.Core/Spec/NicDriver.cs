@@ -52,7 +52,7 @@ internal sealed record NicDriver(string Name)
             ZeroCopyLocksRings = true,
         },
         // ice_vsi_determine_xdp_res, ice_set_channels, ice_set_ringparam
-        WithXdp("ice", frags: true, 3046).Needing(WithoutFirmware.SafeMode, "intel-ice-firmware") with
+        WithXdp("ice", frags: true, 3046).Needing(MissingFirmwareEffect.SafeMode, "intel-ice-firmware") with
         {
             TxQueuesForXdp = setup => setup.Cpus / 2,
             QueuesLockedBy = ("irdma", new(1, 11, 0)),
@@ -77,12 +77,12 @@ internal sealed record NicDriver(string Name)
         {
             LacksZeroCopy = true,
         },
-        new NicDriver("bnx2").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
-        new NicDriver("bnx2x").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
-        WithXdp("qede", frags: false, 0).Needing(WithoutFirmware.NoLink, "qlogic-firmware"),
-        new NicDriver("cxgb3").Needing(WithoutFirmware.NoLink, "chelsio-drivers", "chelsio-firmware"),
-        new NicDriver("cxgb4").Needing(WithoutFirmware.NoLink, "chelsio-drivers", "chelsio-firmware"),
-        new NicDriver("r8169").Needing(WithoutFirmware.Unpatched, "realtek-firmware"),
+        new NicDriver("bnx2").Needing(MissingFirmwareEffect.NoLink, "bnx2-bnx2x"),
+        new NicDriver("bnx2x").Needing(MissingFirmwareEffect.NoLink, "bnx2-bnx2x"),
+        WithXdp("qede", frags: false, 0).Needing(MissingFirmwareEffect.NoLink, "qlogic-firmware"),
+        new NicDriver("cxgb3").Needing(MissingFirmwareEffect.NoLink, "chelsio-drivers", "chelsio-firmware"),
+        new NicDriver("cxgb4").Needing(MissingFirmwareEffect.NoLink, "chelsio-drivers", "chelsio-firmware"),
+        new NicDriver("r8169").Needing(MissingFirmwareEffect.Unpatched, "realtek-firmware"),
     ];
 
     /// <summary>Up to this MTU, every driver that supports XDP fragments also accepts a program without fragment support.</summary>
@@ -97,7 +97,7 @@ internal sealed record NicDriver(string Name)
     /// <summary>The system extensions that the driver needs, as <c>vendor/name</c>.</summary>
     public IReadOnlyList<string> Extensions { get; private init; } = [];
 
-    public WithoutFirmware Otherwise { get; private init; }
+    public MissingFirmwareEffect Otherwise { get; private init; }
 
     /// <summary>The counter in which the driver reports packets that were lost because its RX ring was full.</summary>
     public LossCounter FullRing { get; private init; }
@@ -211,7 +211,7 @@ internal sealed record NicDriver(string Name)
     private static NicDriver WithXdp(string name, bool frags, int maxMtu, string? note = null) =>
         new(name) { Xdp = new(name, frags, maxMtu, note) };
 
-    private NicDriver Needing(WithoutFirmware otherwise, params string[] extensions) =>
+    private NicDriver Needing(MissingFirmwareEffect otherwise, params string[] extensions) =>
         this with
         {
             Otherwise = otherwise,
@@ -265,7 +265,7 @@ internal enum LossCounter
 }
 
 /// <summary>How a NIC behaves without its driver's extensions.</summary>
-internal enum WithoutFirmware
+internal enum MissingFirmwareEffect
 {
     /// <summary>The NIC works, but without the vendor's later firmware fixes.</summary>
     Unpatched,

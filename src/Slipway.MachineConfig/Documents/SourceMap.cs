@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Documents;
 /// <param name="shared">The source map of a base config that other cluster nodes share; null when nothing is shared.</param>
 internal sealed class SourceMap(SourceMap? shared = null)
 {
-    private readonly Dictionary<YamlNode, SourcePlace> _places = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<YamlNode, SourceLocation> _places = new(ReferenceEqualityComparer.Instance);
 
     private readonly HashSet<YamlNode> _shared = new(ReferenceEqualityComparer.Instance);
 
@@ -26,12 +26,12 @@ internal sealed class SourceMap(SourceMap? shared = null)
     {
         if (!source.IsGenerated)
         {
-            Add(source.Name, root, new SourcePlace(source.Name, 0, 0));
+            Add(source.Name, root, new SourceLocation(source.Name, 0, 0));
         }
     }
 
     /// <summary>Returns the first known location among the given YAML nodes; null if none comes from a user's file.</summary>
-    public SourcePlace? Find(params ReadOnlySpan<YamlNode?> nodes)
+    public SourceLocation? Find(params ReadOnlySpan<YamlNode?> nodes)
     {
         foreach (var node in nodes)
         {
@@ -90,9 +90,9 @@ internal sealed class SourceMap(SourceMap? shared = null)
     }
 
     /// <param name="near">The fallback location for copies and replaced values, which have no location of their own.</param>
-    private void Add(string file, YamlNode node, SourcePlace near)
+    private void Add(string file, YamlNode node, SourceLocation near)
     {
-        var place = node.Start.Line > 0 ? new SourcePlace(file, (int)node.Start.Line, (int)node.Start.Column) : near;
+        var place = node.Start.Line > 0 ? new SourceLocation(file, (int)node.Start.Line, (int)node.Start.Column) : near;
         _places.TryAdd(node, place);
         switch (node)
         {
@@ -116,7 +116,7 @@ internal sealed class SourceMap(SourceMap? shared = null)
 }
 
 /// <param name="Line">1-based; 0 when only the file is known.</param>
-internal readonly record struct SourcePlace(string File, int Line, int Column)
+internal readonly record struct SourceLocation(string File, int Line, int Column)
 {
     public override string ToString() => Line > 0 ? $"{File}:{Line}" : File;
 }

@@ -161,8 +161,8 @@ internal sealed class ValidationContext(
         }
 
         var place = sources is null
-            ? new SourcePlace(file, (int)(at?.Start.Line ?? 0), (int)(at?.Start.Column ?? 0))
-            : sources.Find(at) ?? new SourcePlace(file, 0, 0);
+            ? new SourceLocation(file, (int)(at?.Start.Line ?? 0), (int)(at?.Start.Column ?? 0))
+            : sources.Find(at) ?? new SourceLocation(file, 0, 0);
         findings.Add(
             Diagnostic.AtLine(place.File, place.Line, place.Column, message, expected, hint) with
             {

@@ -11,7 +11,7 @@ namespace Slipway.MachineConfig.Yaml;
 internal static partial class OddCharacterScan
 {
     /// <param name="withTabs">True to report tabs in indentation too.</param>
-    public static IEnumerable<OddCharacterLocation> Find(string text, bool withTabs)
+    public static IEnumerable<ConfusableCharacterLocation> Find(string text, bool withTabs)
     {
         if (Ascii.IsValid(text) && !(withTabs && text.Contains('\t', StringComparison.Ordinal)))
         {
@@ -31,7 +31,7 @@ internal static partial class OddCharacterScan
                 blockIndent = BlockHeader().Match(line) is { Success: true } header ? header.Groups["indent"].Length : int.MaxValue;
                 foreach (var (at, odd, word) in FindInLine(line, withTabs))
                 {
-                    yield return new OddCharacterLocation(start + at, number, at + 1, odd, word);
+                    yield return new ConfusableCharacterLocation(start + at, number, at + 1, odd, word);
                 }
             }
 
@@ -39,14 +39,14 @@ internal static partial class OddCharacterScan
         }
     }
 
-    private static IEnumerable<(int At, OddCharacter Odd, Match Word)> FindInLine(string line, bool withTabs)
+    private static IEnumerable<(int At, ConfusableCharacter Odd, Match Word)> FindInLine(string line, bool withTabs)
     {
         var indentation = Indentation().Match(line);
         for (var at = 0; withTabs && at < indentation.Length; at++)
         {
             if (line[at] == '\t')
             {
-                yield return (at, OddCharacter.Tab, indentation);
+                yield return (at, ConfusableCharacter.Tab, indentation);
             }
         }
 
@@ -62,7 +62,7 @@ internal static partial class OddCharacterScan
                     yield break;
                 }
 
-                var odd = OddCharacter.Classify(line[at]);
+                var odd = ConfusableCharacter.Classify(line[at]);
                 quotes.Advance(at, odd);
                 if (odd is null)
                 {
@@ -70,7 +70,7 @@ internal static partial class OddCharacterScan
                 }
 
                 var isMistake =
-                    odd.Kind == OddKind.Quote
+                    odd.Kind == ConfusableKind.Quote
                         ? quotes.HasBadQuote && !isQuoted
                         : IsMistakeInWord(line[at], odd.Kind, traits, startsLine: at == indentation.Length);
                 if (isMistake)
@@ -83,15 +83,15 @@ internal static partial class OddCharacterScan
 
     private static bool StartsComment(string line, int at) => line[at] == '#' && (at == 0 || char.IsWhiteSpace(line[at - 1]));
 
-    private static bool IsMistakeInWord(char character, OddKind kind, WordTraits word, bool startsLine) =>
+    private static bool IsMistakeInWord(char character, ConfusableKind kind, WordTraits word, bool startsLine) =>
         kind switch
         {
-            OddKind.Space => true,
+            ConfusableKind.Space => true,
             // A dash between spaces is punctuation, unless it is where a list item would begin.
-            OddKind.Dash => !word.IsForeign && (word.Length > 1 || startsLine),
-            OddKind.Letter => !word.IsForeign && word.HasAscii,
+            ConfusableKind.Dash => !word.IsForeign && (word.Length > 1 || startsLine),
+            ConfusableKind.Letter => !word.IsForeign && word.HasAscii,
             // Some writing systems and emoji need the zero-width joiners.
-            OddKind.Invisible => !word.IsForeign || character is not ('\u200C' or '\u200D'),
+            ConfusableKind.Invisible => !word.IsForeign || character is not ('\u200C' or '\u200D'),
             _ => !word.IsForeign,
         };
 
@@ -113,7 +113,7 @@ internal static partial class OddCharacterScan
         public static WordTraits From(string word) =>
             new(
                 word.Length,
-                IsForeign: word.Any(c => !char.IsAscii(c) && !char.IsPunctuation(c) && OddCharacter.Classify(c) is null),
+                IsForeign: word.Any(c => !char.IsAscii(c) && !char.IsPunctuation(c) && ConfusableCharacter.Classify(c) is null),
                 HasAscii: word.Any(char.IsAsciiLetterOrDigit)
             );
     }
@@ -129,17 +129,17 @@ internal static partial class OddCharacterScan
 
         public bool IsQuoted(int at) => at <= _closingQuote;
 
-        public void Advance(int at, OddCharacter? odd)
+        public void Advance(int at, ConfusableCharacter? odd)
         {
             var character = line[at];
-            var isQuote = character is '"' or '\'' || odd?.Kind == OddKind.Quote;
+            var isQuote = character is '"' or '\'' || odd?.Kind == ConfusableKind.Quote;
             if (isQuote && _mayStartScalar && !IsQuoted(at))
             {
                 _closingQuote = odd is null ? line.IndexOf(character, at + 1) : -1;
                 HasBadQuote |= _closingQuote < 0;
             }
 
-            if (odd?.Kind is not (OddKind.Space or OddKind.Invisible))
+            if (odd?.Kind is not (ConfusableKind.Space or ConfusableKind.Invisible))
             {
                 _mayStartScalar = character is ':' or '-' or ',' or '[' or '{';
             }
@@ -149,4 +149,4 @@ internal static partial class OddCharacterScan
 
 /// <param name="Index">The offset in the whole text.</param>
 /// <param name="Word">The word of the line that has the character.</param>
-internal readonly record struct OddCharacterLocation(int Index, int Line, int Column, OddCharacter Odd, Match Word);
+internal readonly record struct ConfusableCharacterLocation(int Index, int Line, int Column, ConfusableCharacter Odd, Match Word);

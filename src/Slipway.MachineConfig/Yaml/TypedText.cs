@@ -66,10 +66,10 @@ public static class TypedText
             .ExceptBy(after.Select(finding => (finding.Line, finding.Message)), error => (error.Line, error.Message))
             .Any();
 
-    private static IEnumerable<OddCharacterLocation> FirstOfWords(IEnumerable<OddCharacterLocation> places) =>
+    private static IEnumerable<ConfusableCharacterLocation> FirstOfWords(IEnumerable<ConfusableCharacterLocation> places) =>
         places.DistinctBy(place => place.Word).Take(Max);
 
-    private static string Mend(string text, IEnumerable<OddCharacterLocation> places)
+    private static string Mend(string text, IEnumerable<ConfusableCharacterLocation> places)
     {
         var mended = new StringBuilder(text.Length);
         var from = 0;
@@ -82,7 +82,7 @@ public static class TypedText
         return mended.Append(text, from, text.Length - from).ToString();
     }
 
-    private static Diagnostic Describe(string file, OddCharacterLocation place, Severity severity) =>
+    private static Diagnostic Describe(string file, ConfusableCharacterLocation place, Severity severity) =>
         Diagnostic.AtLine(file, place.Line, place.Column, $"found {place.Odd.Description}", hint: place.Odd.Hint) with
         {
             Severity = severity,
@@ -94,7 +94,7 @@ public static class TypedText
     /// </summary>
     private static Diagnostic Blame(
         string file,
-        OddCharacterLocation place,
+        ConfusableCharacterLocation place,
         IReadOnlyList<Diagnostic> before,
         IReadOnlyList<Diagnostic> after
     )
@@ -110,7 +110,7 @@ public static class TypedText
             return finding;
         }
 
-        var meant = string.Concat(word.Select(c => OddCharacter.Classify(c)?.Meant ?? $"{c}"));
+        var meant = string.Concat(word.Select(c => ConfusableCharacter.Classify(c)?.Meant ?? $"{c}"));
         var isValid =
             Excerpt.Quote(meant) == $"'{meant}'"
             && meant == meant.Trim()

@@ -14,7 +14,7 @@ internal static class ConnectCommand
         args.End(timeout / 1000 + wait);
         for (var began = Stopwatch.GetTimestamp(); ; Thread.Sleep(50))
         {
-            var answer = Attempt.Time(() =>
+            var answer = TimedRequest.Time(() =>
             {
                 using var socket = Sockets.Tcp(target, timeout);
                 socket.Connect(target);

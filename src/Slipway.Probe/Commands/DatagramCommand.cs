@@ -37,7 +37,7 @@ internal static class DatagramCommand
         var message = Message.Create(key, MessageKind.Echo, size - Headers);
         byte[] packet = port == 0 ? IcmpEcho(message) : message;
         int? mtu = null;
-        var answer = Attempt.Time(() =>
+        var answer = TimedRequest.Time(() =>
         {
             socket.DontFragment = true;
             socket.ReceiveTimeout = timeout;

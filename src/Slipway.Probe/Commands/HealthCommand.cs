@@ -21,7 +21,7 @@ internal static class HealthCommand
         args.End(2 * timeout / 1000);
         // With HTTP/1.0 the response is not chunked, and ends when the connection closes.
         var head = $"POST / HTTP/1.0\r\nHost: {target}\r\nContent-Type: application/json\r\nContent-Length: {Question.Length}\r\n\r\n";
-        var answer = Attempt.Time(() =>
+        var answer = TimedRequest.Time(() =>
         {
             using var socket = Sockets.Tcp(target, timeout);
             socket.Connect(target);

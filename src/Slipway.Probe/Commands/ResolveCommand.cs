@@ -19,7 +19,7 @@ internal static class ResolveCommand
         var timeout = args.Number("--timeout", 3000, 1, 30_000);
         args.End(Tries * timeout / 1000);
         server ??= Configured();
-        var answer = Attempt.Time(() =>
+        var answer = TimedRequest.Time(() =>
         {
             using var socket = Sockets.Udp(new IPEndPoint(server, port), timeout);
             return Ask(socket, query);

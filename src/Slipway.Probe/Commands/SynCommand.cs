@@ -34,7 +34,7 @@ internal static class SynCommand
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
-            var answer = Attempt.Time(() => new AnswerReport(Exchange(target), 0));
+            var answer = TimedRequest.Time(() => new AnswerReport(Exchange(target), 0));
             if (answer.Outcome == ProbeOutcome.Answered || Stopwatch.GetElapsedTime(started).TotalSeconds >= wait)
             {
                 return new ProbeReport { Command = args.Command, Answer = answer };

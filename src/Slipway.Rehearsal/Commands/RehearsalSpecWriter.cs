@@ -22,9 +22,9 @@ internal sealed class RehearsalSpecWriter(SpecInput own, string folder)
         Set(root, "secrets", Rebase(placed.SecretsFile));
         Section(root, "cilium").Children["chart"] = placed.Cilium.Chart switch
         {
-            { Kind: ChartSourceKind.Folder } chart => Tree.Map(("folder", Tree.Text(Rebase(chart.Location)))),
-            { Kind: ChartSourceKind.Archive } chart => Tree.Map(("archive", Tree.Text(Rebase(chart.Location)))),
-            _ => Tree.Map(("standIn", Tree.True)),
+            { Kind: ChartSourceKind.Folder } chart => YamlBuilder.Map(("folder", YamlBuilder.Text(Rebase(chart.Location)))),
+            { Kind: ChartSourceKind.Archive } chart => YamlBuilder.Map(("archive", YamlBuilder.Text(Rebase(chart.Location)))),
+            _ => YamlBuilder.Map(("standIn", YamlBuilder.True)),
         };
         foreach (var (written, node) in root.Find("nodes").Maps().Zip(placed.Nodes))
         {
@@ -47,7 +47,7 @@ internal sealed class RehearsalSpecWriter(SpecInput own, string folder)
         PlaceDisk(Section(written, "install"), node.Install.Serial, node.Install.Disk);
         if (written.Find("disks") is YamlMappingNode disks)
         {
-            written.Children["disks"] = Tree.Map(
+            written.Children["disks"] = YamlBuilder.Map(
                 node.Disks.Select(disk => (disk.Key, (YamlNode?)PlaceDisk(Section(disks, disk.Key), disk.Value.Serial)))
             );
         }
@@ -68,8 +68,8 @@ internal sealed class RehearsalSpecWriter(SpecInput own, string folder)
             YamlMappingNode map => new YamlMappingNode(
                 map.Children.Select(pair => KeyValuePair.Create(Copy(pair.Key, []), Copy(pair.Value, [.. keys, pair.Key.Text() ?? ""])))
             ),
-            YamlSequenceNode list => Tree.List(list.Select(item => Copy(item, keys))),
-            YamlScalarNode { Value: { } path } when !YamlText.IsEmpty(node) && IsPath(keys, path) => Tree.Text(Rebase(path)),
+            YamlSequenceNode list => YamlBuilder.List(list.Select(item => Copy(item, keys))),
+            YamlScalarNode { Value: { } path } when !YamlText.IsEmpty(node) && IsPath(keys, path) => YamlBuilder.Text(Rebase(path)),
             _ => new YamlScalarNode(node.Text()) { Style = ((YamlScalarNode)node).Style, Tag = node.Tag },
         };
 
@@ -105,7 +105,7 @@ internal sealed class RehearsalSpecWriter(SpecInput own, string folder)
         }
         else
         {
-            map.Children[key] = Tree.Text(value);
+            map.Children[key] = YamlBuilder.Text(value);
         }
     }
 }

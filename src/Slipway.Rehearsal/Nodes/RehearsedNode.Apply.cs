@@ -46,7 +46,7 @@ internal sealed partial class RehearsedNode
 
             if (!admin)
             {
-                throw Refusal.NotAuthorized();
+                throw SimulatedRpcException.NotAuthorized();
             }
 
             if (mode != ApplyMode.Try)
@@ -58,13 +58,13 @@ internal sealed partial class RehearsedNode
 
             if (Traits.AppliesWithoutReboot && mode == ApplyMode.Reboot)
             {
-                throw Refusal.NotServed("apply configuration with reboot mode is not supported");
+                throw SimulatedRpcException.NotServed("apply configuration with reboot mode is not supported");
             }
 
             var (config, warnings) = Read(text);
             if (config is { IsComplete: false })
             {
-                throw new Refusal(RefusalCode.InvalidArgument, "configuration must contain a v1alpha1 document");
+                throw new SimulatedRpcException(RefusalCode.InvalidArgument, "configuration must contain a v1alpha1 document");
             }
 
             var effective = EffectiveMode(config, mode);
@@ -84,7 +84,7 @@ internal sealed partial class RehearsedNode
         if (!Traits.MaintenanceIsReader && mode is ApplyMode.NoReboot or ApplyMode.Staged)
         {
             var name = mode == ApplyMode.Staged ? "staged" : "no-reboot";
-            throw Refusal.NotServed($"apply configuration --mode='{name}' is not supported in maintenance mode");
+            throw SimulatedRpcException.NotServed($"apply configuration --mode='{name}' is not supported in maintenance mode");
         }
 
         var (config, warnings) = Read(text);
@@ -142,7 +142,7 @@ internal sealed partial class RehearsedNode
         var reading = ConfigReader.Read(text, Traits.Version, Info.Hardware, _disk.IsInstalled);
         return reading.Config is { } config
             ? (config, reading.Warnings)
-            : throw new Refusal(RefusalCode.InvalidArgument, "configuration validation failed: " + reading.ErrorText);
+            : throw new SimulatedRpcException(RefusalCode.InvalidArgument, "configuration validation failed: " + reading.ErrorText);
     }
 
     private ApplyMode EffectiveMode(NodeConfig config, ApplyMode mode)
@@ -156,7 +156,7 @@ internal sealed partial class RehearsedNode
         return mode switch
         {
             ApplyMode.Auto => immediate ? ApplyMode.NoReboot : ApplyMode.Reboot,
-            ApplyMode.NoReboot or ApplyMode.Try when !immediate => throw new Refusal(
+            ApplyMode.NoReboot or ApplyMode.Try when !immediate => throw new SimulatedRpcException(
                 RefusalCode.InvalidArgument,
                 "the configuration can't be applied without a reboot: this config change can't be applied in immediate mode"
             ),
@@ -260,7 +260,7 @@ internal sealed partial class RehearsedNode
         if (_disk.IsInstalled && _simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null)
         {
             Write(LedgerKind.Fault, "disk full");
-            throw new Refusal(RefusalCode.Internal, "failed to write config: no space left on device");
+            throw new SimulatedRpcException(RefusalCode.Internal, "failed to write config: no space left on device");
         }
     }
 

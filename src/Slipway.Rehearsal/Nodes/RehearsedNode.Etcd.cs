@@ -34,27 +34,27 @@ internal sealed partial class RehearsedNode
             var installing = Traits.AppliesWithoutReboot && Install is not (InstallPhase.None or InstallPhase.Installed);
             if (!criUp || installing || (Traits.AppliesWithoutReboot && _rebootRequested))
             {
-                throw Refusal.NotNow("bootstrap is not available yet");
+                throw SimulatedRpcException.NotNow("bootstrap is not available yet");
             }
 
             if (!IsControlPlane)
             {
-                throw Refusal.NotServed("bootstrap can only be performed on a control plane node");
+                throw SimulatedRpcException.NotServed("bootstrap can only be performed on a control plane node");
             }
 
             if (Traits.AppliesWithoutReboot && _active!.EtcdCa is null)
             {
-                throw new Refusal(RefusalCode.InvalidArgument, "etcd CA is not configured");
+                throw new SimulatedRpcException(RefusalCode.InvalidArgument, "etcd CA is not configured");
             }
 
             if (!TimeSynced)
             {
-                throw Refusal.NotNow("time is not in sync yet");
+                throw SimulatedRpcException.NotNow("time is not in sync yet");
             }
 
             if (_disk.EtcdData)
             {
-                throw new Refusal(RefusalCode.AlreadyExists, "etcd data directory is not empty");
+                throw new SimulatedRpcException(RefusalCode.AlreadyExists, "etcd data directory is not empty");
             }
 
             Write(LedgerKind.BootstrapRequested);
@@ -70,20 +70,22 @@ internal sealed partial class RehearsedNode
     /// Lists the etcd members, which requires a leader. Talos forwards a non-local query to a random control plane (v1alpha1_server.go,
     /// EtcdMemberList). The simulation picks the learner if there is one.
     /// </summary>
-    /// <exception cref="Refusal">etcd is not running on this node, the member is a learner, or there is no quorum.</exception>
+    /// <exception cref="SimulatedRpcException">
+    /// etcd is not running on this node, the member is a learner, or there is no quorum.
+    /// </exception>
     public IReadOnlyList<EtcdMembership> EtcdMembers(bool local = true)
     {
         lock (_simulation.Gate)
         {
             if (LearnsFrom is not null || (!local && _etcd?.Learner is not null))
             {
-                throw new Refusal(RefusalCode.Unknown, "etcdserver: rpc not supported for learner");
+                throw new SimulatedRpcException(RefusalCode.Unknown, "etcdserver: rpc not supported for learner");
             }
 
             var etcd = RunningEtcd();
             return etcd.HasQuorum
                 ? [.. etcd.Members.Append(etcd.Learner).OfType<EtcdMembership>()]
-                : throw new Refusal(RefusalCode.Unknown, "etcdserver: no leader");
+                : throw new SimulatedRpcException(RefusalCode.Unknown, "etcdserver: no leader");
         }
     }
 
@@ -95,12 +97,12 @@ internal sealed partial class RehearsedNode
     {
         if (!IsControlPlane)
         {
-            throw Refusal.NotServed("member list is only available on control plane nodes");
+            throw SimulatedRpcException.NotServed("member list is only available on control plane nodes");
         }
 
         if (!_services.ContainsKey("etcd"))
         {
-            throw new Refusal(
+            throw new SimulatedRpcException(
                 RefusalCode.Unknown,
                 "error building etcd client TLS config: open /system/secrets/etcd/admin.crt: no such file or directory"
             );
@@ -109,19 +111,19 @@ internal sealed partial class RehearsedNode
         // Talos waits for a stopped etcd until the call's deadline. Here the deadline passes at once.
         if (_etcd is not { } etcd || EtcdExits)
         {
-            throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded");
+            throw new SimulatedRpcException(RefusalCode.DeadlineExceeded, "context deadline exceeded");
         }
 
         // Talos passes the call's deadline to etcd, and returns the error without its code.
         if (Has(Misconfiguration.SlowEtcd) || etcd.AwaitingQuorum.Contains(this))
         {
-            throw new Refusal(RefusalCode.Unknown, "context deadline exceeded");
+            throw new SimulatedRpcException(RefusalCode.Unknown, "context deadline exceeded");
         }
 
         return etcd;
     }
 
-    /// <exception cref="Refusal">etcd is not running on this node.</exception>
+    /// <exception cref="SimulatedRpcException">etcd is not running on this node.</exception>
     public byte[] TakeEtcdSnapshot()
     {
         lock (_simulation.Gate)
@@ -147,12 +149,12 @@ internal sealed partial class RehearsedNode
         {
             if (!_services.ContainsKey("cri"))
             {
-                throw Refusal.NotNow("etcd service is not ready for recovery yet");
+                throw SimulatedRpcException.NotNow("etcd service is not ready for recovery yet");
             }
 
             if (!IsControlPlane)
             {
-                throw Refusal.NotServed("etcd recover is only available on control plane nodes");
+                throw SimulatedRpcException.NotServed("etcd recover is only available on control plane nodes");
             }
         }
     }
@@ -191,7 +193,7 @@ internal sealed partial class RehearsedNode
         {
             var etcd = RunningEtcd();
             var member = EtcdMembers().FirstOrDefault(member => member.Id == id)
-                ?? throw new Refusal(RefusalCode.NotFound, $"failed to remove member {id}: etcdserver: member not found");
+                ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"failed to remove member {id}: etcdserver: member not found");
             Remove(etcd, member, "failed to remove member");
         }
     }
@@ -204,12 +206,12 @@ internal sealed partial class RehearsedNode
     {
         if (!etcd.HasQuorum)
         {
-            throw new Refusal(RefusalCode.Unknown, "etcdserver: no leader");
+            throw new SimulatedRpcException(RefusalCode.Unknown, "etcdserver: no leader");
         }
 
         if (etcd.RefuseRemoval(member) is { } why)
         {
-            throw new Refusal(RefusalCode.Unknown, $"{call}: failed to remove member {member.Id}: {why}");
+            throw new SimulatedRpcException(RefusalCode.Unknown, $"{call}: failed to remove member {member.Id}: {why}");
         }
 
         etcd.Remove(member);

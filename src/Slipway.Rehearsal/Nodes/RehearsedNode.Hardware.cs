@@ -33,7 +33,7 @@ internal sealed partial class RehearsedNode
         lock (_simulation.Gate)
         {
             var array = Arrays.FirstOrDefault(array => array.AsDisk.Path == path)
-                ?? throw new Refusal(RefusalCode.NotFound, $"md array \"{path}\" not found");
+                ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"md array \"{path}\" not found");
             ChangeDisks(Info.Hardware with { Arrays = [.. Info.Hardware.Arrays.Except([array])] });
         }
     }
@@ -46,15 +46,15 @@ internal sealed partial class RehearsedNode
         lock (_simulation.Gate)
         {
             var disk = Info.Hardware.Disks.FirstOrDefault(disk => disk.Device == device)
-                ?? throw new Refusal(RefusalCode.NotFound, $"blockdevice \"{device}\" not found");
+                ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"blockdevice \"{device}\" not found");
             if (_disk.System == disk)
             {
-                throw Refusal.NotNow($"blockdevice \"{device}\" is in use by the system");
+                throw SimulatedRpcException.NotNow($"blockdevice \"{device}\" is in use by the system");
             }
 
             if (FindArrayOn(disk) is { } user)
             {
-                throw Refusal.NotNow($"blockdevice \"{device}\" is in use by disk \"{user.Device}\"");
+                throw SimulatedRpcException.NotNow($"blockdevice \"{device}\" is in use by disk \"{user.Device}\"");
             }
 
             var wiped = disk with { HasMbrPartition = false, OldPartitions = 0, OldSignature = "" };

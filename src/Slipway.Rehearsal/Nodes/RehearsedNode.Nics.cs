@@ -13,7 +13,7 @@ internal sealed partial class RehearsedNode
     /// True if the NIC is in safe mode for lack of firmware, which no boot medium includes. In safe mode a NIC has one queue and rejects
     /// XDP.
     /// </summary>
-    public bool IsNicInSafeMode => LacksNicFirmware && DriverOf(Info.Hardware.Links[0]).Otherwise == WithoutFirmware.SafeMode;
+    public bool IsNicInSafeMode => LacksNicFirmware && DriverOf(Info.Hardware.Links[0]).Otherwise == MissingFirmwareEffect.SafeMode;
 
     public bool AreQueuesLocked =>
         DriverOf(Info.Hardware.Links[0]) is { QueuesLockedBy: not null } driver

@@ -46,13 +46,13 @@ internal sealed partial class RehearsedNode
         {
             if (labels.Except(SystemPartitions).FirstOrDefault() is { } missing)
             {
-                throw new Refusal(RefusalCode.Unknown, $"failed to reset: volume \"{missing}\" is not located");
+                throw new SimulatedRpcException(RefusalCode.Unknown, $"failed to reset: volume \"{missing}\" is not located");
             }
 
             var self = _etcd?.Members.Find(member => member.Node == this);
             if (graceful && IsControlPlane && (_etcd is not { HasQuorum: true } || self is null || _etcd.RefuseRemoval(self) is not null))
             {
-                throw Refusal.NotNow("graceful reset is not possible: etcd member can't leave the cluster");
+                throw SimulatedRpcException.NotNow("graceful reset is not possible: etcd member can't leave the cluster");
             }
 
             var actor = NewActor("reset");
@@ -81,12 +81,12 @@ internal sealed partial class RehearsedNode
         {
             if (!_disk.IsInstalled)
             {
-                throw Refusal.NotNow("system disk not found");
+                throw SimulatedRpcException.NotNow("system disk not found");
             }
 
             if (_disk.Previous is not { } previous)
             {
-                throw new Refusal(
+                throw new SimulatedRpcException(
                     RefusalCode.Unknown,
                     Info.Hardware.Bios ? "cannot rollback to \"\", label does not exist" : "previous UKI not found"
                 );
@@ -122,22 +122,22 @@ internal sealed partial class RehearsedNode
         {
             if (!_disk.IsInstalled)
             {
-                throw Refusal.NotNow("Talos is not installed");
+                throw SimulatedRpcException.NotNow("Talos is not installed");
             }
 
             if (VersionOf(image) is null || !CanBeHad(image))
             {
-                throw new Refusal(RefusalCode.InvalidArgument, $"error validating installer image \"{image}\"");
+                throw new SimulatedRpcException(RefusalCode.InvalidArgument, $"error validating installer image \"{image}\"");
             }
 
             if (!force && IsControlPlane && _etcd is null && Cluster is not { KubernetesBorn: true })
             {
-                throw new Refusal(RefusalCode.Unknown, "failed to acquire upgrade mutex: context deadline exceeded");
+                throw new SimulatedRpcException(RefusalCode.Unknown, "failed to acquire upgrade mutex: context deadline exceeded");
             }
 
             if (!force && IsControlPlane && _etcd is { Members.Count: 2 })
             {
-                throw new Refusal(
+                throw new SimulatedRpcException(
                     RefusalCode.Unknown,
                     "error validating etcd for upgrade: etcd cluster has 2 members, upgrade would break quorum"
                 );
@@ -165,27 +165,27 @@ internal sealed partial class RehearsedNode
         {
             if (_lifecycleBusy)
             {
-                throw Refusal.NotNow("another installation/upgrade is already in progress");
+                throw SimulatedRpcException.NotNow("another installation/upgrade is already in progress");
             }
 
             if (disk is null && !_disk.IsInstalled)
             {
-                throw Refusal.NotNow("machine is not installed");
+                throw SimulatedRpcException.NotNow("machine is not installed");
             }
 
             if (image.Length == 0)
             {
-                throw new Refusal(RefusalCode.InvalidArgument, "image name is required");
+                throw new SimulatedRpcException(RefusalCode.InvalidArgument, "image name is required");
             }
 
             if (disk is not null && _disk.IsInstalled)
             {
-                throw new Refusal(RefusalCode.AlreadyExists, "Talos is already installed");
+                throw new SimulatedRpcException(RefusalCode.AlreadyExists, "Talos is already installed");
             }
 
             if (disk is not null && DiskAt(disk) is null)
             {
-                throw new Refusal(
+                throw new SimulatedRpcException(
                     RefusalCode.InvalidArgument,
                     disk.Length == 0 ? "destination disk is required" : $"invalid disk path: lstat {disk}: no such file or directory"
                 );
@@ -193,7 +193,7 @@ internal sealed partial class RehearsedNode
 
             if (!_images.Contains(image))
             {
-                throw new Refusal(RefusalCode.NotFound, $"image \"{image}\" is not present in the containerd instance");
+                throw new SimulatedRpcException(RefusalCode.NotFound, $"image \"{image}\" is not present in the containerd instance");
             }
 
             _lifecycleBusy = true;
@@ -228,7 +228,7 @@ internal sealed partial class RehearsedNode
         {
             if (!CanBeHad(reference))
             {
-                throw new Refusal(RefusalCode.NotFound, $"failed to resolve image \"{reference}\": schematic not found");
+                throw new SimulatedRpcException(RefusalCode.NotFound, $"failed to resolve image \"{reference}\": schematic not found");
             }
 
             _images.Add(reference);
@@ -250,7 +250,10 @@ internal sealed partial class RehearsedNode
         {
             if (!CanBeHad(reference) || Has(Misconfiguration.NoKubernetesImage))
             {
-                throw new Refusal(RefusalCode.NotFound, $"error pulling image: failed to resolve reference \"{reference}\": not found");
+                throw new SimulatedRpcException(
+                    RefusalCode.NotFound,
+                    $"error pulling image: failed to resolve reference \"{reference}\": not found"
+                );
             }
 
             (isForPods ? _podImages : _images).Add(reference);
@@ -284,7 +287,7 @@ internal sealed partial class RehearsedNode
         {
             if (key > byte.MaxValue)
             {
-                throw new Refusal(RefusalCode.InvalidArgument, "key must be a uint8");
+                throw new SimulatedRpcException(RefusalCode.InvalidArgument, "key must be a uint8");
             }
 
             _disk = _disk with { Meta = new Dictionary<uint, string>(_disk.Meta) { [key] = Encoding.UTF8.GetString(value) } };
@@ -300,7 +303,7 @@ internal sealed partial class RehearsedNode
             var meta = new Dictionary<uint, string>(_disk.Meta);
             if (!meta.Remove(key))
             {
-                throw new Refusal(RefusalCode.NotFound, "key not found");
+                throw new SimulatedRpcException(RefusalCode.NotFound, "key not found");
             }
 
             _disk = _disk with { Meta = meta };

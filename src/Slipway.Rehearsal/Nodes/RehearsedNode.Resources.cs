@@ -16,7 +16,7 @@ internal sealed partial class RehearsedNode
         {
             var found = Allowed(@namespace, type, admin);
             return (found.Namespace == @namespace ? Resources.Find(found, id) : null)
-                ?? throw new Refusal(RefusalCode.NotFound, $"resource {type}({@namespace}/{id}@undefined) doesn't exist");
+                ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"resource {type}({@namespace}/{id}@undefined) doesn't exist");
         }
     }
 
@@ -43,15 +43,15 @@ internal sealed partial class RehearsedNode
     private ResourceType Allowed(string @namespace, string type, bool admin)
     {
         var found = ResourceTypes.Find(type, Traits.Version)
-            ?? throw new Refusal(RefusalCode.PermissionDenied, $"resource type \"{type}\" is not supported");
+            ?? throw new SimulatedRpcException(RefusalCode.PermissionDenied, $"resource type \"{type}\" is not supported");
         if (found.Sensitive && !admin)
         {
-            throw Refusal.NotAuthorized();
+            throw SimulatedRpcException.NotAuthorized();
         }
 
         return ResourceTypes.Namespaces.Contains(@namespace)
             ? found
-            : throw new Refusal(RefusalCode.PermissionDenied, $"namespace \"{@namespace}\" is not supported");
+            : throw new SimulatedRpcException(RefusalCode.PermissionDenied, $"namespace \"{@namespace}\" is not supported");
     }
 
     private void Changed(ResourceType type) => _resources?.Changed(type);

@@ -25,7 +25,7 @@ internal sealed partial class RehearsedNode
             var service = KnownService(id);
             if (id is not ("kubelet" or "cri" or "trustd") && !id.StartsWith("ext-", StringComparison.Ordinal))
             {
-                throw new Refusal(RefusalCode.Unknown, $"service \"{id}\" doesn't support restart operation via API");
+                throw new SimulatedRpcException(RefusalCode.Unknown, $"service \"{id}\" doesn't support restart operation via API");
             }
 
             Service(id, "Stopping", "Sending SIGTERM", null);
@@ -139,7 +139,7 @@ internal sealed partial class RehearsedNode
             var service = KnownService(id);
             if (!id.StartsWith("ext-", StringComparison.Ordinal))
             {
-                throw new Refusal(RefusalCode.Unknown, $"service \"{id}\" doesn't support this operation via API");
+                throw new SimulatedRpcException(RefusalCode.Unknown, $"service \"{id}\" doesn't support this operation via API");
             }
 
             act(service);
@@ -148,7 +148,7 @@ internal sealed partial class RehearsedNode
     }
 
     private ServiceState KnownService(string id) =>
-        _services.GetValueOrDefault(id) ?? throw new Refusal(RefusalCode.NotFound, $"service \"{id}\" not found");
+        _services.GetValueOrDefault(id) ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"service \"{id}\" not found");
 
     private void Service(string id, string state, string message, bool? healthy)
     {

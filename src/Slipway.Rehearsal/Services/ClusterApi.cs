@@ -31,7 +31,7 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
         var node = NodeCall.Create(context).Node;
         if (node is not { IsControlPlane: true, Cluster: { } cluster })
         {
-            throw Refusal.NotServed("cluster health check is only available on control plane nodes");
+            throw SimulatedRpcException.NotServed("cluster health check is only available on control plane nodes");
         }
 
         var clock = node.Simulation.Clock;

@@ -103,7 +103,10 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
             var request = requestStream.Current;
             if (first != (request.RequestCase == ImageServiceImportRequest.RequestOneofCase.Containerd))
             {
-                throw new Refusal(RefusalCode.InvalidArgument, "the first message names the containerd instance, all others carry chunks");
+                throw new SimulatedRpcException(
+                    RefusalCode.InvalidArgument,
+                    "the first message names the containerd instance, all others carry chunks"
+                );
             }
 
             first = false;
@@ -117,7 +120,7 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
         archive.Position = 0;
         var digest = $"sha256:{Convert.ToHexStringLower(hash.GetHashAndReset())}";
         var name = await NameArchiveAsync(archive, digest, context.CancellationToken)
-            ?? throw new Refusal(RefusalCode.Internal, "failed to import image: unrecognized image format");
+            ?? throw new SimulatedRpcException(RefusalCode.Internal, "failed to import image: unrecognized image format");
         NodeCall.Create(context).Node.ImportImage(name, digest);
         return new ImageServiceImportResponse { Name = name };
     }
@@ -125,7 +128,7 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
     public override Task<Empty> Remove(ImageServiceRemoveRequest request, ServerCallContext context) =>
         NodeCall.Create(context).Node.RemoveImage(request.ImageRef)
             ? Task.FromResult(new Empty())
-            : throw new Refusal(RefusalCode.NotFound, $"image \"{request.ImageRef}\" not found");
+            : throw new SimulatedRpcException(RefusalCode.NotFound, $"image \"{request.ImageRef}\" not found");
 
     public override Task<ImageServiceVerifyResponse> Verify(ImageServiceVerifyRequest request, ServerCallContext context) =>
         Task.FromResult(

@@ -87,7 +87,7 @@ internal sealed partial class MachineApi
     )
     {
         var other = NodeCall.Ask(context, node => node.RunningEtcd().Members.Find(member => member.Node != node))
-            ?? throw Refusal.NotNow("no other member to take the leadership");
+            ?? throw SimulatedRpcException.NotNow("no other member to take the leadership");
         return Task.FromResult(new EtcdForfeitLeadershipResponse { Messages = { new EtcdForfeitLeadership { Member = other.Hostname } } });
     }
 
@@ -122,5 +122,5 @@ internal sealed partial class MachineApi
 
     private static EtcdMembership Self(EtcdState etcd, RehearsedNode node) =>
         etcd.Members.Append(etcd.Learner).FirstOrDefault(member => member?.Node == node)
-        ?? throw Refusal.NotNow("this node was removed from the etcd cluster");
+        ?? throw SimulatedRpcException.NotNow("this node was removed from the etcd cluster");
 }

@@ -36,7 +36,7 @@ internal sealed partial class MachineApi
             ?? NodeCall.Ask(context, _ => NodeFiles.Read(node, request.Path))
             ?? node.Simulation.ReadVolumeFile?.Invoke(node, request.Path)
             ?? ValidatorContainers.ReadRecord(node.Simulation.Identities, request.Path)
-            ?? throw new Refusal(RefusalCode.NotFound, $"stat {request.Path}: no such file or directory");
+            ?? throw new SimulatedRpcException(RefusalCode.NotFound, $"stat {request.Path}: no such file or directory");
 
         await responseStream.WriteAsync(new Data { Bytes = ByteString.CopyFromUtf8(text) }, context.CancellationToken);
     }
@@ -115,7 +115,7 @@ internal sealed partial class MachineApi
         {
             files = Walk(NodeCall.Create(context).Node, request.RootPath);
         }
-        catch (Refusal missing) when (!NodeCall.Create(context).Node.Traits.Version.IsAtLeast(1, 14))
+        catch (SimulatedRpcException missing) when (!NodeCall.Create(context).Node.Traits.Version.IsAtLeast(1, 14))
         {
             // Up to Talos 1.13, the call succeeds and its last message carries the error (v1alpha1_server.go).
             await responseStream.WriteAsync(new Data { Metadata = new() { Error = missing.Message } }, context.CancellationToken);
@@ -175,7 +175,7 @@ internal sealed partial class MachineApi
 
             return NodeTree.Walk(node, root) is { Count: > 0 } found
                 ? [.. found.Select(entry => new WalkedFile(root, entry.Path, entry.Content))]
-                : throw new Refusal(RefusalCode.Unknown, $"lstat {root}: no such file or directory");
+                : throw new SimulatedRpcException(RefusalCode.Unknown, $"lstat {root}: no such file or directory");
         }
     }
 

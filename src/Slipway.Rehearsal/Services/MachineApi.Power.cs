@@ -21,7 +21,7 @@ internal sealed partial class MachineApi
     {
         if (request is { Mode: ResetRequest.Types.WipeMode.SystemDisk, UserDisksToWipe.Count: > 0 })
         {
-            throw new Refusal(
+            throw new SimulatedRpcException(
                 RefusalCode.Unknown,
                 "reset failed: invalid input, wipe mode SYSTEM_DISK doesn't support UserDisksToWipe parameter"
             );

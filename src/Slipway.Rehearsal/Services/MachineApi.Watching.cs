@@ -108,7 +108,7 @@ internal sealed partial class MachineApi
         lock (node.Simulation.Gate)
         {
             var service = node.Services.FirstOrDefault(service => service.Id == request.Id)
-                ?? throw new Refusal(RefusalCode.Unknown, $"log \"{request.Id}\" was not registered");
+                ?? throw new SimulatedRpcException(RefusalCode.Unknown, $"log \"{request.Id}\" was not registered");
             lines = [.. service.History.Select(entry => $"{entry.At:yyyy-MM-ddTHH:mm:ssZ} {request.Id}: {entry.State}: {entry.Message}\n")];
             lines.AddRange(request.Id == "kubelet" ? node.SandboxFailures : []);
         }

@@ -35,12 +35,12 @@ internal sealed partial class MachineApi : MachineService.MachineServiceBase
         var node = NodeCall.Create(context).Node;
         if (node.Active?.MachineCa is not { Key: not null } ca)
         {
-            throw Refusal.NotServed("client configuration (talosconfig) can only be generated on a control plane node");
+            throw SimulatedRpcException.NotServed("client configuration (talosconfig) can only be generated on a control plane node");
         }
 
         if (request.Roles.Count == 0)
         {
-            throw new Refusal(RefusalCode.InvalidArgument, "no roles given");
+            throw new SimulatedRpcException(RefusalCode.InvalidArgument, "no roles given");
         }
 
         var life = request.CrtTtl?.ToTimeSpan() ?? Duration.FromHours(8760);

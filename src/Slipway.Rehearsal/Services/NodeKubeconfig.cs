@@ -44,12 +44,12 @@ internal static class NodeKubeconfig
     {
         if (node.Active is not { IsControlPlane: true } config)
         {
-            throw Refusal.NotServed("kubeconfig is only available on control plane nodes");
+            throw SimulatedRpcException.NotServed("kubeconfig is only available on control plane nodes");
         }
 
         if (config.KubernetesCa is not { Key: not null } ca)
         {
-            throw new Refusal(RefusalCode.Unknown, "the config has no Kubernetes CA");
+            throw new SimulatedRpcException(RefusalCode.Unknown, "the config has no Kubernetes CA");
         }
 
         // Make the certificate valid from the start of the rehearsal, because kubectl uses the real clock and virtual time runs ahead of

@@ -40,7 +40,10 @@ internal sealed class StateApi : State.StateBase
         var bootstrap = request.Options?.BootstrapContents == true;
         if (request.HasId && (bootstrap || request.Options?.LabelQuery.Count > 0))
         {
-            throw new Refusal(RefusalCode.Unimplemented, "bootstrap contents and label queries are not supported for a single resource");
+            throw new SimulatedRpcException(
+                RefusalCode.Unimplemented,
+                "bootstrap contents and label queries are not supported for a single resource"
+            );
         }
 
         var wanted = request.HasId ? id => id == request.Id : IdFilter(request.Options?.IdQuery);
@@ -138,7 +141,7 @@ internal sealed class StateApi : State.StateBase
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
-            throw new Refusal(RefusalCode.InvalidArgument, $"bad id query: {error.Message}");
+            throw new SimulatedRpcException(RefusalCode.InvalidArgument, $"bad id query: {error.Message}");
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed class RaidApi : MDService.MDServiceBase
         var node = NodeCall.Create(context).Node;
         if (!node.Traits.AssemblesArrays)
         {
-            throw Refusal.NotServed("unknown service machine.MDService");
+            throw SimulatedRpcException.NotServed("unknown service machine.MDService");
         }
 
         node.DestroyArray(request.Device);

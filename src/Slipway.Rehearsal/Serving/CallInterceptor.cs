@@ -91,7 +91,7 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
                     }
 
                     return call is ServedCall { IsCut: true }
-                        ? throw new Refusal(RefusalCode.Unavailable, "error reading from server: EOF")
+                        ? throw new SimulatedRpcException(RefusalCode.Unavailable, "error reading from server: EOF")
                         : true;
                 }),
             context.CancellationToken
@@ -120,7 +120,7 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
         {
             return (connection, CallRouting.ManyTargets(connection, context.Method, context.RequestHeaders));
         }
-        catch (Refusal refusal)
+        catch (SimulatedRpcException refusal)
         {
             throw ToStatus(refusal);
         }
@@ -148,13 +148,13 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
             await CutIfOrdered(FaultKind.CutAfter, connection, nameForFaults ?? method);
             return answer;
         }
-        catch (Refusal refusal)
+        catch (SimulatedRpcException refusal)
         {
             throw ToStatus(refusal);
         }
     }
 
-    private static RpcException ToStatus(Refusal refusal) => new(new Status((StatusCode)refusal.Code, refusal.Message));
+    private static RpcException ToStatus(SimulatedRpcException refusal) => new(new Status((StatusCode)refusal.Code, refusal.Message));
 
     /// <summary>Pauses virtual time until the response is sent, so that the node cannot go down first.</summary>
     private static void Hold(NodeConnection connection, ServerCallContext context, HttpContext http)
@@ -182,21 +182,21 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
     {
         if (service is "machine.LifecycleService" or "machine.ImageService" && !traits.HasLifecycleService)
         {
-            throw Refusal.NotServed($"unknown service {service}");
+            throw SimulatedRpcException.NotServed($"unknown service {service}");
         }
 
         if (connection.Api == NodeApiMode.Maintenance && !traits.MaintenanceIsReader)
         {
             return CallPolicy.IsServedInOldMaintenance(service, method)
                 ? [CallPolicy.Reader]
-                : throw Refusal.NotServed(
+                : throw SimulatedRpcException.NotServed(
                     service is "machine.MachineService" ? "API is not implemented in maintenance mode" : $"unknown service {service}"
                 );
         }
 
         IReadOnlyList<string> roles = connection.Api == NodeApiMode.Maintenance ? [CallPolicy.Reader] : connection.Roles;
         var open = connection.Api == NodeApiMode.Maintenance && CallPolicy.IsOpenInMaintenance(service, method);
-        return open || CallPolicy.IsAllowed(service, method, roles) ? roles : throw Refusal.NotAuthorized();
+        return open || CallPolicy.IsAllowed(service, method, roles) ? roles : throw SimulatedRpcException.NotAuthorized();
     }
 
     private async Task CutIfOrdered(FaultKind kind, NodeConnection connection, string method)

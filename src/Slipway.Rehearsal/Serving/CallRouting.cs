@@ -23,7 +23,7 @@ internal static class CallRouting
     /// Returns the names in <c>nodes</c>, whose responses are tagged and merged even if there is only one name. Returns null for a plain
     /// single-node call.
     /// </summary>
-    /// <exception cref="Refusal">The metadata is wrong, or this node does not forward.</exception>
+    /// <exception cref="SimulatedRpcException">The metadata is wrong, or this node does not forward.</exception>
     public static IReadOnlyList<string>? ManyTargets(NodeConnection connection, string method, Metadata headers)
     {
         var self = connection.Node;
@@ -35,7 +35,7 @@ internal static class CallRouting
 
         if (Values(headers, "node").Count > 1)
         {
-            throw new Refusal(RefusalCode.InvalidArgument, "node metadata must be single-valued");
+            throw new SimulatedRpcException(RefusalCode.InvalidArgument, "node metadata must be single-valued");
         }
 
         if (many.Count == 0 || (!self.IsControlPlane && many is [var only] && Is(self, only)))
@@ -44,7 +44,7 @@ internal static class CallRouting
         }
 
         return !s_oneToMany.Any(service => method.StartsWith($"/{service}/", StringComparison.Ordinal))
-                ? throw new Refusal(RefusalCode.InvalidArgument, $"one-2-many proxying is not supported for method {method}")
+                ? throw new SimulatedRpcException(RefusalCode.InvalidArgument, $"one-2-many proxying is not supported for method {method}")
             : self.IsControlPlane ? many
             : throw NoForwarding();
     }
@@ -52,7 +52,7 @@ internal static class CallRouting
     /// <param name="name">
     /// One of <see cref="ManyTargets"/>. Null selects the node in the <c>node</c> metadata, or else the connection's node.
     /// </param>
-    /// <exception cref="Refusal">The target node is unreachable, or the connection's node does not forward.</exception>
+    /// <exception cref="SimulatedRpcException">The target node is unreachable, or the connection's node does not forward.</exception>
     public static RehearsedNode Target(NodeConnection connection, string? name, Metadata headers) =>
         connection.Api != NodeApiMode.Maintenance
         && (name ?? Values(headers, "node").FirstOrDefault()) is { } wanted
@@ -60,7 +60,7 @@ internal static class CallRouting
             ? Forward(connection.Node, wanted)
             : connection.Node;
 
-    private static Refusal NoForwarding() => new(RefusalCode.PermissionDenied, "no request forwarding");
+    private static SimulatedRpcException NoForwarding() => new(RefusalCode.PermissionDenied, "no request forwarding");
 
     private static RehearsedNode Forward(RehearsedNode self, string name)
     {
@@ -73,7 +73,7 @@ internal static class CallRouting
 
             if (name.Count(sign => sign == ':') == 1 || name.Contains("]:", StringComparison.Ordinal))
             {
-                throw new Refusal(RefusalCode.Internal, $"invalid target \"{name}\"");
+                throw new SimulatedRpcException(RefusalCode.Internal, $"invalid target \"{name}\"");
             }
 
             // The machine at this address may be reachable but outside the cluster. apid then rejects its certificate.
@@ -84,7 +84,7 @@ internal static class CallRouting
                 ? "authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority"
                 : $"Error while dialing: dial tcp {name}:50000: connect: no route to host";
             return self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == NodeApiMode.Cluster)
-                ?? throw new Refusal(RefusalCode.Unavailable, $"connection error: desc = \"transport: {failure}\"");
+                ?? throw new SimulatedRpcException(RefusalCode.Unavailable, $"connection error: desc = \"transport: {failure}\"");
         }
     }
 

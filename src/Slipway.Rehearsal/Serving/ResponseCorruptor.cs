@@ -26,7 +26,7 @@ internal sealed class ResponseCorruptor : Interceptor
         var lie = LieOf(context);
         if (lie == Lie.QuotedConfigs && request is ApplyConfigurationRequest { Data: var config })
         {
-            throw new Refusal(
+            throw new SimulatedRpcException(
                 RefusalCode.InvalidArgument,
                 $"configuration validation failed: 1 error occurred:\n\t* {config.ToStringUtf8()}"
             );
@@ -67,9 +67,9 @@ internal sealed class ResponseCorruptor : Interceptor
         {
             return await answer();
         }
-        catch (Refusal refusal) when (lie is Lie.EscapeCodes or Lie.EscapeCodesEverywhere)
+        catch (SimulatedRpcException refusal) when (lie is Lie.EscapeCodes or Lie.EscapeCodesEverywhere)
         {
-            throw new Refusal(refusal.Code, refusal.Message + HostileText.Codes);
+            throw new SimulatedRpcException(refusal.Code, refusal.Message + HostileText.Codes);
         }
     }
 

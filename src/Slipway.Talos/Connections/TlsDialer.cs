@@ -64,7 +64,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
                     ? await WithBouncyCastleAsync(tcp, cancellationToken)
                     : await WithSslStreamAsync(tcp, credentials.Identity, cancellationToken);
             Volatile.Write(ref _tcp, tcp);
-            return new LateRefusalStream(tls, TimeProvider.System, failure => Volatile.Write(ref _lateFailure, failure));
+            return new TlsAlertStream(tls, TimeProvider.System, failure => Volatile.Write(ref _lateFailure, failure));
         }
         catch
         {
@@ -79,7 +79,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
             new BcTlsClientOptions
             {
                 Host = target.Host,
-                Trust = new Observed(this),
+                Trust = new FingerprintRecordingTrust(this),
                 Identity = credentials.Identity,
             },
             cancellationToken
@@ -102,7 +102,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
                     RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                     {
                         failure = certificate is X509Certificate2 leaf
-                            ? new Observed(this).FindProblem([leaf, .. chain?.ChainPolicy.ExtraStore ?? []], target.Host)
+                            ? new FingerprintRecordingTrust(this).FindProblem([leaf, .. chain?.ChainPolicy.ExtraStore ?? []], target.Host)
                             : new TlsFailedException(TlsFailure.Protocol, "the server sent no certificate");
                         return failure is null;
                     },
@@ -113,7 +113,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
         }
         catch (AuthenticationException error)
         {
-            throw failure ?? LateRefusalStream.Translate(error);
+            throw failure ?? TlsAlertStream.Translate(error);
         }
         catch (IOException error) when (error is not TlsFailedException && error.InnerException is null)
         {
@@ -122,7 +122,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
     }
 
     /// <summary>Checks the server's certificate and records its fingerprint, whether or not the certificate is trusted.</summary>
-    private sealed class Observed(TlsDialer dialer) : IPeerTrust
+    private sealed class FingerprintRecordingTrust(TlsDialer dialer) : IPeerTrust
     {
         public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)
         {

@@ -16,7 +16,7 @@ public static class TalosconfigText
     {
         var findings = new List<Diagnostic>();
         var roots = YamlText.Load(file, text, findings);
-        var config = roots.Count > 0 ? new Reading(file, findings).Config(roots[0]) : new TalosClientConfig();
+        var config = roots.Count > 0 ? new TalosconfigParser(file, findings).Config(roots[0]) : new TalosClientConfig();
         if (roots.Count > 0)
         {
             // Names and passwords may contain any character. On their lines, report look-alike Unicode characters only if there is another
@@ -58,7 +58,7 @@ public static class TalosconfigText
                 }
             );
 
-    private sealed class Reading(string file, List<Diagnostic> findings)
+    private sealed class TalosconfigParser(string file, List<Diagnostic> findings)
     {
         public TalosClientConfig Config(YamlNode root)
         {

@@ -15,7 +15,7 @@ internal sealed class NicPins(string path)
 
     public string Path { get; } = path;
 
-    public NextPins Next { get; } = new(path);
+    public NextProgramPins Next { get; } = new(path);
 
     /// <summary>
     /// Opens the pinned link for a hook, or returns null. Driver and generic mode share one pin. The pin of a defunct link is deleted.

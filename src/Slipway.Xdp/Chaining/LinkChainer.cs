@@ -23,7 +23,7 @@ namespace Slipway.Xdp.Chaining;
 /// <param name="pinFolder">An existing folder of bpffs for this interface.</param>
 public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposable
 {
-    private readonly NextPins _pins = new(pinFolder);
+    private readonly NextProgramPins _pins = new(pinFolder);
     private readonly List<Candidate> _loaded = [];
     private Candidate? _running;
 
@@ -68,7 +68,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
     /// folder, in any network namespace.
     /// </summary>
     /// <returns>False if the owner changed its link meanwhile, which also removes the filter. Call again in that case.</returns>
-    internal static bool Leave(NextPins pins)
+    internal static bool Leave(NextProgramPins pins)
     {
         if (!pins.Any())
         {
@@ -95,7 +95,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
     }
 
     /// <summary>Returns true if a filter pinned in this folder is chained into an owner's link in any network namespace.</summary>
-    internal static bool IsJoined(NextPins pins)
+    internal static bool IsJoined(NextProgramPins pins)
     {
         using var link = pins.Any() ? OpenJoined(pins) : null;
         return link is not null;
@@ -190,7 +190,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         _pins.DropOthers(null);
     }
 
-    private static FileDescriptor? OpenJoined(NextPins pins) =>
+    private static FileDescriptor? OpenJoined(NextProgramPins pins) =>
         Bpf.OpenXdpLink(facts =>
         {
             using var program = Bpf.OpenProgram(facts.ProgramId);

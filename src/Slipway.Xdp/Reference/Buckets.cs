@@ -56,12 +56,12 @@ public sealed class Buckets
         LimitPair limits,
         uint packets,
         uint tick
-    ) => TakeTokens(tables, source, new Service(role), group, limits, packets, tick);
+    ) => TakeTokens(tables, source, new PacketDestination(role), group, limits, packets, tick);
 
     internal Reason? TakeTokens(
         FilterTables tables,
         PacketAddress source,
-        Service service,
+        PacketDestination service,
         PeerGroup group,
         LimitPair limits,
         uint packets,
@@ -155,7 +155,7 @@ public sealed class Buckets
         return TryCharge(new PoolId(PortRole.None, PeerGroup.Unknown), cap, Limit.UnitsPerPacket, tick);
     }
 
-    private Reason? ChargeStranger(ulong index, ulong near, Service service, LimitPair limits, uint cost, uint tick)
+    private Reason? ChargeStranger(ulong index, ulong near, PacketDestination service, LimitPair limits, uint cost, uint tick)
     {
         if (limits.Newcomers != Limit.None && !IsHeardOrAdmitted(near, service, limits, cost, tick))
         {
@@ -182,7 +182,7 @@ public sealed class Buckets
         return null;
     }
 
-    private bool TryUnknownPool(Service service, PeerGroup group, LimitPair limits, uint cost, uint tick)
+    private bool TryUnknownPool(PacketDestination service, PeerGroup group, LimitPair limits, uint cost, uint tick)
     {
         var pool = new PoolId(service.Role, group);
         if (TryCharge(pool, limits.Total, cost, tick))
@@ -224,7 +224,7 @@ public sealed class Buckets
         }
     }
 
-    private bool IsHeardOrAdmitted(ulong near, Service service, LimitPair limits, uint cost, uint tick)
+    private bool IsHeardOrAdmitted(ulong near, PacketDestination service, LimitPair limits, uint cost, uint tick)
     {
         var set = (near >> 16) % HeardSets;
         var tag = (ushort)(near >> 48 | 1);
@@ -301,4 +301,4 @@ public sealed class Buckets
 
 /// <summary>The destination of a packet, as the rate limits see it.</summary>
 /// <param name="UdpPort">0 for TCP and for non-initial fragments.</param>
-internal readonly record struct Service(PortRole Role, ushort UdpPort = 0);
+internal readonly record struct PacketDestination(PortRole Role, ushort UdpPort = 0);

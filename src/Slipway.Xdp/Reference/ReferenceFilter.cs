@@ -16,7 +16,7 @@ public sealed class ReferenceFilter(FilterTables tables, Hook hook = Hook.Xdp)
     /// <param name="buckets">Rate limit state; null to leave limits out.</param>
     /// <param name="tick">The clock, in jiffies.</param>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, int readable, Buckets? buckets, uint tick) =>
-        new Inspection(tables, hook, frame, readable, buckets, tick, steps: null).Run();
+        new PacketInspection(tables, hook, frame, readable, buckets, tick, steps: null).Run();
 
     /// <summary>Evaluates a single-buffer frame.</summary>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, Buckets? buckets = null, uint tick = 0) =>
@@ -26,7 +26,7 @@ public sealed class ReferenceFilter(FilterTables tables, Hook hook = Hook.Xdp)
     public (Judgement Judgement, IReadOnlyList<ExplainStep> Steps) Explain(ReadOnlyMemory<byte> frame)
     {
         List<ExplainStep> steps = [];
-        var judgement = new Inspection(tables, hook, frame, frame.Length, buckets: null, tick: 0, steps).Run();
+        var judgement = new PacketInspection(tables, hook, frame, frame.Length, buckets: null, tick: 0, steps).Run();
         return (judgement, steps);
     }
 }

@@ -9,7 +9,7 @@ internal ref struct StepText
 {
     private DefaultInterpolatedStringHandler _text;
 
-    public StepText(int literalLength, int formattedCount, Inspection inspection, out bool isWanted)
+    public StepText(int literalLength, int formattedCount, PacketInspection inspection, out bool isWanted)
     {
         isWanted = inspection.IsTraced;
         _text = isWanted ? new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture) : default;

@@ -32,9 +32,9 @@ public sealed class KilledRestartTests : KilledStarts
         {
             Assert.Equal("slw_xdp_frags", NameInSlot());
             using var program = Bpf.OpenProgram(Wire.Nic.Program)!;
-            using var next = new Slipway.Xdp.Chaining.NextPins(Directory.GetDirectories(Path.Combine(Home.Pins, "nics")).Single()).MapOf(
-                program
-            );
+            using var next = new Slipway.Xdp.Chaining.NextProgramPins(
+                Directory.GetDirectories(Path.Combine(Home.Pins, "nics")).Single()
+            ).MapOf(program);
             using var behind = Slipway.Xdp.Chaining.NextSlot.Open(next!);
             Assert.Equal(owner.Id, Bpf.ProgramFactsOf(behind!).Id);
         });

@@ -18,7 +18,7 @@ public sealed class LeavingTests : ChainedSlot
         using var follower = new LinkChainer(filter, Pins);
         follower.Check(Veth.Nic);
 
-        Assert.True(LinkChainer.Leave(new NextPins(Pins)));
+        Assert.True(LinkChainer.Leave(new NextProgramPins(Pins)));
 
         Assert.Equal(owner.Id, Veth.Nic.Program);
         Assert.Empty(Directory.EnumerateFiles(Pins));

@@ -77,8 +77,8 @@ public sealed class RunningPodsTests
         PairObservation pair = new("main", "validators", spec.Validators[0].VoteAccount, [Released(6), Released(6, 1)]);
         observed = observed with { Cluster = observed.Cluster with { Pairs = isSeen ? [pair] : null } };
 
-        Assert.Equal(stops, Record.Exception(() => SpecFaults.ThrowIfConcerned(desired, observed)) is BadInputException);
-        Assert.Empty(SpecFaults.FindRefusals(desired with { Scope = new HashSet<string> { "w1" } }, observed));
+        Assert.Equal(stops, Record.Exception(() => SpecErrorRefusals.ThrowIfConcerned(desired, observed)) is BadInputException);
+        Assert.Empty(SpecErrorRefusals.FindRefusals(desired with { Scope = new HashSet<string> { "w1" } }, observed));
     }
 
     private static PairMember Released(int format = 4, int index = 0)

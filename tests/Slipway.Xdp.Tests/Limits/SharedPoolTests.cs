@@ -68,7 +68,8 @@ public sealed class SharedPoolTests
         bool PassesFromNewAddress(ushort port, uint tick)
         {
             var source = PacketAddress.From(new IPAddress(random.Next()));
-            return buckets.TakeTokens(tables, source, new Service(PortRole.Guarded, port), PeerGroup.Unknown, limits, 1, tick) is null;
+            return buckets.TakeTokens(tables, source, new PacketDestination(PortRole.Guarded, port), PeerGroup.Unknown, limits, 1, tick)
+                is null;
         }
     }
 
@@ -92,7 +93,7 @@ public sealed class SharedPoolTests
                 var over = buckets.TakeTokens(
                     tables,
                     PacketAddress.From(source),
-                    new Service(PortRole.Guarded, (ushort)port),
+                    new PacketDestination(PortRole.Guarded, (ushort)port),
                     group,
                     limits,
                     1,

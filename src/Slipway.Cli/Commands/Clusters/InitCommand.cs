@@ -320,7 +320,7 @@ internal sealed class InitCommand : SlipwayCommand
         catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return EndpointSilence.From(endpoint, error).Kind == SilenceKind.Refused;
+            return EndpointOutage.From(endpoint, error).Kind == EndpointOutageKind.Refused;
         }
     }
 

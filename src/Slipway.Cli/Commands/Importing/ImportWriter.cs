@@ -96,7 +96,7 @@ internal static class ImportWriter
         [
             .. from file in imported.Files
             where
-                file.Key != SpecTree.StakeFile
+                file.Key != ImportedSpecBuilder.StakeFile
                 && !imported.EncryptedSources.ContainsKey(file.Key)
                 && PlainSecrets.MayBeIn(file.Value.Reveal())
             select file.Key,

@@ -81,7 +81,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             "slipway extension installer -f cluster.yaml",
             "build one .tar file for each group of nodes with the same settings; then run 'slipway up'"
         ),
-        new(Delivery.PushExample, "after 'docker login registry.example', push the installers for the nodes to pull"),
+        new(InstallerDelivery.PushExample, "after 'docker login registry.example', push the installers for the nodes to pull"),
         new("slipway extension installer -f cluster.yaml --print", "print the commands, to run them on a machine that has the imager"),
         new("slipway extension installer --extension ghcr.io/siderolabs/nvme-cli:v2.11", "choose the image of an extension yourself"),
     ];
@@ -180,7 +180,9 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         foreach (
             var same in nodes
                 .Select(node => (node.Name, Image: NodeImage.Select(spec, node)))
-                .GroupBy(node => (Tag: InstallerTag.For(node.Image, sources.Filter.Version), Delivery: Delivery.Choose(node.Image, push)))
+                .GroupBy(node =>
+                    (Tag: InstallerTag.For(node.Image, sources.Filter.Version), Delivery: InstallerDelivery.Choose(node.Image, push))
+                )
         )
         {
             requests.Add(
@@ -258,7 +260,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
                 file,
                 $"{ShortList.Names(old.Nodes, 3)}: Talos {old.Image.Talos} accepts installers only from a registry",
                 "--push with a repository that the nodes can pull from",
-                Delivery.PushExample
+                InstallerDelivery.PushExample
             );
         }
 

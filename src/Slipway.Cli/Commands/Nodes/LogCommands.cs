@@ -71,7 +71,7 @@ internal abstract class LogCommand : FollowCommand
     protected Task<int> PrintLogAsync(CommandContext context, string? service, CancellationToken cancellationToken) =>
         PrintAsync(
             context,
-            new NodeLines<string>(context, "LogLine", line => line),
+            new NodeLogPrinter<string>(context, "LogLine", line => line),
             (node, past, follow, token) => node.LogAsync(service, past, follow, token),
             cancellationToken
         );
@@ -79,7 +79,7 @@ internal abstract class LogCommand : FollowCommand
     /// <param name="read">Reads a node's lines, given the number of past lines and whether to stream new ones.</param>
     protected async Task<int> PrintAsync<T>(
         CommandContext context,
-        NodeLines<T> lines,
+        NodeLogPrinter<T> lines,
         Func<ITalosNode, int, bool, CancellationToken, IAsyncEnumerable<T>> read,
         CancellationToken cancellationToken
     )
@@ -150,7 +150,7 @@ internal sealed class EventsCommand()
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         PrintAsync(
             context,
-            new NodeLines<NodeEvent>(context, "NodeEvent", Describe),
+            new NodeLogPrinter<NodeEvent>(context, "NodeEvent", Describe),
             (node, past, follow, token) => follow ? node.EventsAsync(past, token) : PastAsync(node, past, token),
             cancellationToken
         );

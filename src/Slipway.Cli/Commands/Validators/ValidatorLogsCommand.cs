@@ -34,7 +34,7 @@ internal sealed class ValidatorLogsCommand : FollowCommand
         var targets = await WorkOperations.FindTargetsAsync(run, _nodes.Select(context, session), cancellationToken);
         var query = new LogQuery(context.Get(Tail), context.Get(Follow) && !context.Get(_previous), context.Get(_previous));
         var logs = targets.ToDictionary(target => target.Name, target => (target.Set, Reader: new PodLog(run.Kubernetes, query)));
-        var lines = new NodeLines<string>(context, "LogLine", line => line) { FollowsPods = true };
+        var lines = new NodeLogPrinter<string>(context, "LogLine", line => line) { FollowsPods = true };
         List<NodeSpec> nodes = [.. targets.Select(target => target.Node)];
         if (!query.Follows)
         {

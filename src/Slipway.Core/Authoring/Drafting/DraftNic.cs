@@ -24,7 +24,7 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
         var drivers = nics.Select(nic => NicDriver.Find(nic.Driver)).OfType<NicDriver>().ToList();
 
         // In safe mode, as on a blank machine, a NIC reports one queue regardless of how many it has.
-        var keepsQueues = drivers.Exists(driver => driver is { QueuesLockedBy: not null } or { Otherwise: WithoutFirmware.SafeMode });
+        var keepsQueues = drivers.Exists(driver => driver is { QueuesLockedBy: not null } or { Otherwise: MissingFirmwareEffect.SafeMode });
         var most = keepsQueues ? 0 : nics.Select(nic => machine.Node.Queues.GetValueOrDefault(nic.Name)).DefaultIfEmpty().Min();
         var names = string.Join(" and ", nics.Select(nic => $"{nic.Name}, {nic.Driver ?? "driver unknown"}"));
         var setup = new NicSetup(mtu, machine.Node.Observation.Threads ?? 0);
@@ -41,7 +41,7 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
 
         // Single-queue drivers, such as e1000 and r8169, report no channels at all.
         bool HasOneQueue(LinkObservation nic) =>
-            NicDriver.Find(nic.Driver)?.Otherwise != WithoutFirmware.SafeMode
+            NicDriver.Find(nic.Driver)?.Otherwise != MissingFirmwareEffect.SafeMode
             && machine.Node.Detail.Ethernets.FirstOrDefault(status => status.Link == nic.Name)?.Channels is { } channels
             && channels.GetValueOrDefault("combined") + channels.GetValueOrDefault("rx") <= 1;
     }

@@ -29,7 +29,7 @@ public static class ClusterImport
         }
 
         var output = new ImportOutput();
-        var cluster = chosen.Mtu is { } mtu ? ChosenMtu.Apply(running, mtu, output) : running;
+        var cluster = chosen.Mtu is { } mtu ? MtuChangePrediction.Apply(running, mtu, output) : running;
         var draft = new ImportDraft(cluster, chosen);
         if (cluster.NeedsNewCilium)
         {
@@ -40,14 +40,14 @@ public static class ClusterImport
             );
         }
 
-        var imported = Create(cluster, new SpecTree(cluster, draft), output) with
+        var imported = Create(cluster, new ImportedSpecBuilder(cluster, draft), output) with
         {
             ReplacesNetworking = LiveCilium.ReplacesTalosNetworking(cluster.Cluster),
         };
         return chosen == DraftChoices.None ? imported : imported with { Draft = draft.Draft };
     }
 
-    private static ImportedSpec Create(LiveCluster cluster, SpecTree tree, ImportOutput output)
+    private static ImportedSpec Create(LiveCluster cluster, ImportedSpecBuilder tree, ImportOutput output)
     {
         cluster.Unread.ToList().ForEach(output.LeaveOut);
         ReportOtherSystems(cluster.Cluster, output);
@@ -70,7 +70,7 @@ public static class ClusterImport
         choices = CompleteChoices(cluster, tree, choices);
         if (tree.StakeList is { } stake)
         {
-            output.Files[SpecTree.StakeFile] = new Sensitive(stake);
+            output.Files[ImportedSpecBuilder.StakeFile] = new Sensitive(stake);
         }
 
         var spec = Read(cluster, tree, choices);
@@ -87,7 +87,7 @@ public static class ClusterImport
     /// <exception cref="BadInputException">The keys of a spec cannot describe the cluster.</exception>
     internal static (ClusterSpec Spec, string Text) Describe(LiveCluster cluster)
     {
-        var tree = new SpecTree(cluster, new ImportDraft(cluster, DraftChoices.None));
+        var tree = new ImportedSpecBuilder(cluster, new ImportDraft(cluster, DraftChoices.None));
         var choices = ChooseNodeKeys(cluster, tree);
         if (FindErrors(cluster, tree, choices) is [_, ..] errors)
         {
@@ -100,11 +100,11 @@ public static class ClusterImport
         return (spec with { Nodes = nodes, IsDescription = true }, tree.Write(choices));
     }
 
-    private static SpecChoices ChooseNodeKeys(LiveCluster cluster, SpecTree tree) =>
+    private static SpecChoices ChooseNodeKeys(LiveCluster cluster, ImportedSpecBuilder tree) =>
         new() { WithoutKeys = RefusedKeys(cluster, tree.Write(new SpecChoices())) };
 
     /// <summary>Finds the errors that prevent rendering configs from the spec.</summary>
-    private static IReadOnlyList<Diagnostic> FindErrors(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    private static IReadOnlyList<Diagnostic> FindErrors(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
         var read = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
         if (read.Spec is null)
@@ -117,7 +117,7 @@ public static class ClusterImport
     }
 
     /// <summary>Chooses the network keys, the profiles and Cilium's values.</summary>
-    private static SpecChoices CompleteChoices(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    private static SpecChoices CompleteChoices(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
         choices = ChooseNetworkKeys(cluster, tree, choices);
         choices = choices with { Profiles = Profiles(cluster, tree, choices) };
@@ -134,7 +134,7 @@ public static class ClusterImport
     /// Parses the spec without checking its rules, because a cluster that violates a rule still needs its patches. 'slipway validate'
     /// checks the rules later.
     /// </summary>
-    private static ClusterSpec Read(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    private static ClusterSpec Read(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
         var result = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
         var spec = result.Spec ?? throw new BadInputException(result.Findings);
@@ -160,7 +160,7 @@ public static class ClusterImport
     }
 
     /// <summary>Uses the spec keys for links and for the virtual IP if they are valid and reduce the need for config patches.</summary>
-    private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
         // Slipway's host policy allows DHCP on a validator node that has no 'interface' key, regardless of its patches. The running policy
         // allows DHCP, so omit the key to leave that policy unchanged.
@@ -191,7 +191,7 @@ public static class ClusterImport
     /// <summary>
     /// Finds the built-in client profile of each validator node: the profile whose rendered config differs least from the running config.
     /// </summary>
-    private static Dictionary<string, string> Profiles(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    private static Dictionary<string, string> Profiles(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
         // A node's config does not depend on the other nodes' clients, so one trial spec per client covers all nodes.

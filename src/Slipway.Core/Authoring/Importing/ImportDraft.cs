@@ -64,14 +64,15 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
     }
 
     /// <summary>
-    /// Applies the MTU changes that <see cref="ChosenMtu"/> cannot: removes Cilium's MTU value, and adds missing 'interface' keys.
+    /// Applies the MTU changes that <see cref="MtuChangePrediction"/> cannot: removes Cilium's MTU value, and adds missing 'interface'
+    /// keys.
     /// </summary>
     private void AddMtu(YamlMappingNode spec)
     {
         (spec.FindPath("cilium.values") as YamlMappingNode)?.Put("MTU", null);
         foreach (var (node, stanza, drafted) in PairNodes(spec))
         {
-            if (ChosenMtu.NeedsDraftedInterface(node))
+            if (MtuChangePrediction.NeedsDraftedInterface(node))
             {
                 stanza.Put("interface", drafted.Find("interface")?.Copy());
             }
@@ -116,7 +117,7 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
         if (firmware.Count > 0)
         {
             var talos = stanza.Find("talos") as YamlMappingNode ?? [];
-            talos.Put("extensions", Tree.Texts(talos.Find("extensions").Texts().Union(firmware)));
+            talos.Put("extensions", YamlBuilder.Texts(talos.Find("extensions").Texts().Union(firmware)));
             stanza.Put("talos", talos);
         }
     }
@@ -125,14 +126,14 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
     {
         var validator = (YamlMappingNode)Root.FindPath("validators").Maps().Single().Copy();
         // A draft renames a node whose name begins with a digit, but a running node keeps its name.
-        validator.Put("nodes", Tree.Texts(DraftValidator.ChooseNodes(Draft.Nodes).Select(node => node.Observation.Name)));
+        validator.Put("nodes", YamlBuilder.Texts(DraftValidator.ChooseNodes(Draft.Nodes).Select(node => node.Observation.Name)));
         if (spec.FindPath("policies.enabled").Text() == "false" || spec.FindPath("policies.audit").Text() != "false")
         {
             // The RPC listens only on loopback until policies are enforced.
             validator.Put("rpcService", null);
         }
 
-        spec.Put("validators", Tree.List([validator]));
+        spec.Put("validators", YamlBuilder.List([validator]));
     }
 
     private void Copy(YamlMappingNode spec, string section, string key)

@@ -10,7 +10,7 @@ namespace Slipway.Core.Importing;
 /// <summary>
 /// Renders the configs of a running cluster's nodes from one spec, and finds the patches that turn them into the running configs.
 /// </summary>
-internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, ClusterSpec spec)
+internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder tree, ClusterSpec spec)
 {
     public const string WriteByHand = "compare the spec with 'talosctl get machineconfig', and add the missing settings to this patch";
 

@@ -45,7 +45,7 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
             && nodes.TrueForAll(node => node.FindPath("talos.version") is null)
         )
         {
-            ((YamlMappingNode)spec["talos"]).Put("installer", Tree.Text(installer));
+            ((YamlMappingNode)spec["talos"]).Put("installer", YamlBuilder.Text(installer));
             foreach (var node in nodes)
             {
                 var own = (YamlMappingNode)node["talos"];
@@ -79,10 +79,10 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
             }
 
             var isRemoved = isSelected(node) && NodeImage.IsPublic(installer);
-            talos.Put("installer", isRemoved ? null : Tree.Text(installer));
+            talos.Put("installer", isRemoved ? null : YamlBuilder.Text(installer));
             if (isRemoved && NodeImage.PlatformIn(installer) is { } platform and not TalosPlatforms.Metal)
             {
-                talos.Put("platform", Tree.Text(platform));
+                talos.Put("platform", YamlBuilder.Text(platform));
             }
 
             node.Put("talos", talos.Children.Count > 0 ? talos : null);
@@ -102,15 +102,15 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
         var arguments = content.KernelArguments.Where(word =>
             LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)
         );
-        return Tree.Section(
-            ("version", ownVersion is null ? null : Tree.Text(ownVersion)),
-            ("installer", Installer is null ? null : Tree.Text(Installer)),
-            ("secureBoot", SecureBoot && !allSecureBoot ? Tree.True : null),
+        return YamlBuilder.Section(
+            ("version", ownVersion is null ? null : YamlBuilder.Text(ownVersion)),
+            ("installer", Installer is null ? null : YamlBuilder.Text(Installer)),
+            ("secureBoot", SecureBoot && !allSecureBoot ? YamlBuilder.True : null),
             ("extensions", List(content.Extensions.Where(LayoutFormats.Extension.IsValid))),
             ("kernelArgs", List(arguments))
         );
 
         static YamlSequenceNode? List(IEnumerable<string> texts) =>
-            texts.Distinct().ToList() is { Count: > 0 } all ? Tree.Texts(all) : null;
+            texts.Distinct().ToList() is { Count: > 0 } all ? YamlBuilder.Texts(all) : null;
     }
 }

@@ -95,8 +95,8 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         (Main, Private) switch
         {
             (null, _) or (_, null) => null,
-            ({ } main, { Kind: LinkKind.Vlan } vlan) when Parent(vlan) == Parent(main) => Tree.Map(
-                ("name", Tree.Text(Parent(vlan).Name)),
+            ({ } main, { Kind: LinkKind.Vlan } vlan) when Parent(vlan) == Parent(main) => YamlBuilder.Map(
+                ("name", YamlBuilder.Text(Parent(vlan).Name)),
                 ("mtu", Mtu(vlan, mtu)),
                 ("vlan", Vlan(vlan))
             ),
@@ -128,8 +128,8 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
     {
         var link = Parent(carrier);
         var vlan = link != carrier ? carrier : _links.Find(other => other != link && other != Private && Parent(other) == link);
-        return Tree.Map([
-            ("name", Tree.Text(link.Name)),
+        return YamlBuilder.Map([
+            ("name", YamlBuilder.Text(link.Name)),
             ("mtu", Mtu(link, mtu)),
             .. Addressing(link),
             ("bond", link.Kind == LinkKind.Bond ? Bond(link) : null),
@@ -137,11 +137,13 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         ]);
     }
 
-    private YamlScalarNode? Mtu(NetworkLink link, int mtu) => FindMtu(link.Name) is { } size && size != mtu ? Tree.Number(size) : null;
+    private YamlScalarNode? Mtu(NetworkLink link, int mtu) =>
+        FindMtu(link.Name) is { } size && size != mtu ? YamlBuilder.Number(size) : null;
 
     private int? FindMtu(string link) => ImplicitSettings.FindMtu(node.Seen, node.Network, link);
 
-    private static YamlMappingNode Vlan(NetworkLink vlan) => Tree.Map([("id", Tree.Number(vlan.VlanId ?? 0)), .. Addressing(vlan)]);
+    private static YamlMappingNode Vlan(NetworkLink vlan) =>
+        YamlBuilder.Map([("id", YamlBuilder.Number(vlan.VlanId ?? 0)), .. Addressing(vlan)]);
 
     /// <summary>
     /// Returns a link's address, gateway and route keys. A DHCP link gets no routes. Routes that the keys cannot express are left to a
@@ -152,21 +154,21 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         var routes = link.Routes.Where(_ => link.Addresses.Count > 0).ToLookup(route => route.IsDefault);
         return
         [
-            ("addresses", link.Addresses.Count == 0 ? null : Tree.Texts(link.Addresses.Select(address => $"{address}"))),
+            ("addresses", link.Addresses.Count == 0 ? null : YamlBuilder.Texts(link.Addresses.Select(address => $"{address}"))),
             ("gateway", Gateway(isIpv6: false)),
             ("gateway6", Gateway(isIpv6: true)),
-            ("routes", routes.Contains(false) ? Tree.List(routes[false].Select(Route)) : null),
+            ("routes", routes.Contains(false) ? YamlBuilder.List(routes[false].Select(Route)) : null),
         ];
 
         YamlNode? Gateway(bool isIpv6) =>
             routes[true].Where(route => route.Destination.IsIpv6 == isIpv6).ToList() is [{ Gateway: { } only }]
-                ? Tree.Text($"{only}")
+                ? YamlBuilder.Text($"{only}")
                 : null;
 
         static YamlNode Route(NetworkRoute route) =>
-            Tree.Map(
-                ("destination", Tree.Text($"{route.Destination}")),
-                ("gateway", route.Gateway is { } via ? Tree.Text($"{via}") : null)
+            YamlBuilder.Map(
+                ("destination", YamlBuilder.Text($"{route.Destination}")),
+                ("gateway", route.Gateway is { } via ? YamlBuilder.Text($"{via}") : null)
             );
     }
 
@@ -176,9 +178,11 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         var selected = settings
             .FindPath("deviceSelectors")
             .Maps()
-            .Select(selector => Tree.Map(("mac", selector.Find("permanentAddr")?.Copy()), ("pci", selector.Find("busPath")?.Copy())));
-        return Tree.Map(
-            ("members", Tree.List(link.Lower.Select(Member).Concat(selected))),
+            .Select(selector =>
+                YamlBuilder.Map(("mac", selector.Find("permanentAddr")?.Copy()), ("pci", selector.Find("busPath")?.Copy()))
+            );
+        return YamlBuilder.Map(
+            ("members", YamlBuilder.List(link.Lower.Select(Member).Concat(selected))),
             ("mode", (settings.FindPath("bondMode") ?? settings.FindPath("mode"))?.Copy()),
             ("lacpRate", settings.FindPath("lacpRate")?.Copy()),
             ("xmitHashPolicy", settings.FindPath("xmitHashPolicy")?.Copy()),
@@ -192,11 +196,11 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         var match = Alias().Match(selector);
         if (!match.Success)
         {
-            return Tree.Map(("name", Tree.Text(name)));
+            return YamlBuilder.Map(("name", YamlBuilder.Text(name)));
         }
 
         var key = match.Groups["mac"].Success ? "mac" : "pci";
-        return Tree.Map((key, Tree.Text(match.Groups["mark"].Value)));
+        return YamlBuilder.Map((key, YamlBuilder.Text(match.Groups["mark"].Value)));
     }
 
     [GeneratedRegex("""^(?:(?<mac>mac\(link\.permanent_addr\))|link\.bus_path) == "(?<mark>[^"]+)"$""", RegexOptions.CultureInvariant)]

@@ -37,19 +37,19 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         var profile = choices.Profiles.GetValueOrDefault(node.Name);
         var patches = choices.Patches.GetValueOrDefault(SpecChoices.NodeKey(node.Name));
         var links = new ImportedLinks(node, choices.HasAllLinks);
-        var stanza = Tree.Map(
-            ("name", Tree.Text(node.Name)),
-            ("address", Tree.Text(node.Address)),
-            ("role", Tree.Text(node.Role == NodeRole.Worker ? "worker" : "controlplane")),
+        var stanza = YamlBuilder.Map(
+            ("name", YamlBuilder.Text(node.Name)),
+            ("address", YamlBuilder.Text(node.Address)),
+            ("role", YamlBuilder.Text(node.Role == NodeRole.Worker ? "worker" : "controlplane")),
             ("identity", Identity(node)),
             ("install", Install(node)),
             ("talos", Talos(node)),
             ("interface", links.WriteMain(mtu)),
             ("privateInterface", links.WritePrivate(mtu)),
-            ("labels", LivePolicies.NotEmpty(Tree.Map(ReadLabels(node).Where(label => !IsImplied(node, label))))),
-            ("taints", LivePolicies.NotEmpty(Tree.Map(Texts(node, "taints", "machine.nodeTaints")))),
-            ("profile", profile is null ? null : Tree.Text(profile)),
-            ("patches", patches is null ? null : Tree.Texts(patches))
+            ("labels", LivePolicies.NotEmpty(YamlBuilder.Map(ReadLabels(node).Where(label => !IsImplied(node, label))))),
+            ("taints", LivePolicies.NotEmpty(YamlBuilder.Map(Texts(node, "taints", "machine.nodeTaints")))),
+            ("profile", profile is null ? null : YamlBuilder.Text(profile)),
+            ("patches", patches is null ? null : YamlBuilder.Texts(patches))
         );
         foreach (var key in OptionalKeys.Where(key => choices.WithoutKeys.Contains((node.Name, key))))
         {
@@ -60,7 +60,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
     }
 
     private YamlMappingNode? Identity(LiveNode node) =>
-        node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? Tree.Map(("uuid", Tree.Text(uuid))) : null;
+        node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? YamlBuilder.Map(("uuid", YamlBuilder.Text(uuid))) : null;
 
     /// <summary>True if the label follows from the node's role or profile.</summary>
     private bool IsImplied(LiveNode node, KeyValuePair<string, string> label) =>
@@ -97,7 +97,7 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
             ("disk", system?.Device ?? "/dev/sda"),
         ];
         var (key, value) = places.First(place => place.Value is { } mark && _disks.IsUnique(mark));
-        return Tree.Map((key, Tree.Text(value!)), ("wipe", wipe && key != "disk" ? Tree.True : null));
+        return YamlBuilder.Map((key, YamlBuilder.Text(value!)), ("wipe", wipe && key != "disk" ? YamlBuilder.True : null));
     }
 
     /// <summary>The node's Talos settings, where they differ from the cluster's.</summary>

@@ -34,26 +34,26 @@ internal sealed class LivePolicies
     /// <summary>Writes the spec's 'policies' section. Settings that have their default value are omitted.</summary>
     public YamlMappingNode Section(bool audit, bool hostFirewall)
     {
-        var auditSetting = audit ? null : Tree.False;
+        var auditSetting = audit ? null : YamlBuilder.False;
         if (!Any)
         {
-            return Tree.Map(("enabled", Tree.False), ("audit", auditSetting));
+            return YamlBuilder.Map(("enabled", YamlBuilder.False), ("audit", auditSetting));
         }
 
         // The rule that admits Jupiter's pods has both their labels and the RPC ports.
         var jupiterRule = ValidatorIngress().FirstOrDefault(rule => rule.ContainsKey("fromEndpoints") && !IsForDaemon(rule));
         var rpcPorts = jupiterRule is null ? null : Ranges(jupiterRule).FirstOrDefault().Ports;
         var domains = Domains();
-        return Tree.Map(
+        return YamlBuilder.Map(
             ("audit", auditSetting),
-            ("hostFirewall", hostFirewall ? Tree.True : null),
+            ("hostFirewall", hostFirewall ? YamlBuilder.True : null),
             ("gossip", WriteUnlessDefault(FindGossipPorts(), s_defaults.Gossip)),
             ("rpc", WriteUnlessDefault(rpcPorts, s_defaults.Rpc)),
             ("rpcClients", WriteUnlessEmpty(ListRpcClients(rpcPorts))),
-            ("open", NotEmpty(Tree.Map(Openings()))),
+            ("open", NotEmpty(YamlBuilder.Map(Openings()))),
             ("validatorPods", WriteUnlessDefault(ValidatorPodLabels(), s_defaults.ValidatorPods)),
             ("jupiter", WriteJupiter(jupiterRule)),
-            ("allowedDomains", domains.SequenceEqual(s_defaults.AllowedDomains) ? null : Tree.Texts(domains)),
+            ("allowedDomains", domains.SequenceEqual(s_defaults.AllowedDomains) ? null : YamlBuilder.Texts(domains)),
             ("denyCIDRs", WriteUnlessEmpty(DeniedCidrs()))
         );
     }
@@ -85,8 +85,8 @@ internal sealed class LivePolicies
         var ns = selector?.GetValueOrDefault(PolicyJson.NamespaceLabel) ?? s_defaults.JupiterNamespace;
         var labels = selector?.Where(label => label.Key != PolicyJson.NamespaceLabel).Select(TrimSource).ToDictionary();
         var clients = Rules("slipway-jupiter", "ingress").SelectMany(ListNamespacesAndCidrs).Where(client => client != ns);
-        return Tree.Section(
-            ("namespace", ns == s_defaults.JupiterNamespace ? null : Tree.Text(ns)),
+        return YamlBuilder.Section(
+            ("namespace", ns == s_defaults.JupiterNamespace ? null : YamlBuilder.Text(ns)),
             ("labels", WriteUnlessDefault(labels, s_defaults.JupiterLabels)),
             ("clients", WriteUnlessEmpty(clients))
         );
@@ -112,7 +112,10 @@ internal sealed class LivePolicies
             var ports = rules.SelectMany(rule => rule.Ports).Distinct().ToList();
             var sources = rules.Where(rule => rule.Ports.Intersect(ports.Take(1)).Any()).SelectMany(rule => Sources(rule.Rule));
             var isPreset = ports.ToHashSet().SetEquals(PortOpening.Resolve(name, new OpeningSpec()).Select(opening => opening.Text));
-            yield return (name, Tree.Map(("ports", isPreset ? null : Tree.Texts(ports)), ("from", Tree.Texts(sources))));
+            yield return (
+                name,
+                YamlBuilder.Map(("ports", isPreset ? null : YamlBuilder.Texts(ports)), ("from", YamlBuilder.Texts(sources)))
+            );
         }
 
         static string Format((string Protocol, PortRange Ports) range) =>
@@ -168,13 +171,13 @@ internal sealed class LivePolicies
         new(label.Key.StartsWith("k8s:", StringComparison.Ordinal) ? label.Key[4..] : label.Key, label.Value);
 
     private static YamlScalarNode? WriteUnlessDefault(PortRange? ports, PortRange? defaults) =>
-        ports is null || ports == defaults ? null : Tree.Text($"{ports.First}-{ports.Last}");
+        ports is null || ports == defaults ? null : YamlBuilder.Text($"{ports.First}-{ports.Last}");
 
     private static YamlMappingNode? WriteUnlessDefault(Dictionary<string, string>? labels, IReadOnlyDictionary<string, string> defaults) =>
-        labels is null || AreEqual(labels, defaults) ? null : Tree.Map(labels);
+        labels is null || AreEqual(labels, defaults) ? null : YamlBuilder.Map(labels);
 
     private static YamlSequenceNode? WriteUnlessEmpty(IEnumerable<string> items) =>
-        items.ToList() is { Count: > 0 } list ? Tree.Texts(list) : null;
+        items.ToList() is { Count: > 0 } list ? YamlBuilder.Texts(list) : null;
 
     private static bool AreEqual(Dictionary<string, string> left, IReadOnlyDictionary<string, string> right) =>
         left.Count == right.Count && left.All(pair => right.GetValueOrDefault(pair.Key) == pair.Value);

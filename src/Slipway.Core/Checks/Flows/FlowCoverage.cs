@@ -83,14 +83,14 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
 internal sealed record FlowAnswers(
     string Node,
     string Source,
-    FlowReach? Reach,
+    FlowTimeLimit? Reach,
     Answer<CiliumAgentStatus> Status,
     Answer<IReadOnlyList<MetricSample>> RateLimited,
     Answer<IReadOnlyList<MetricSample>> Lost
 );
 
 /// <summary>How far back a source of flows goes, and the reason for that limit.</summary>
-internal sealed record FlowReach(TimeSpan Span, string Cause)
+internal sealed record FlowTimeLimit(TimeSpan Span, string Cause)
 {
     public TimeSpan Span { get; } = Span > TimeSpan.Zero ? Span : TimeSpan.Zero;
 }

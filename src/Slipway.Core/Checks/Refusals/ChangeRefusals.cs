@@ -59,7 +59,7 @@ public static class ChangeRefusals
                 ListChangingNodes(desired, observed)
                     .SelectMany(node => FindForNode(desired, observed, node.Node, node.Before, node.After))
                     .Concat(TrustRefusals.FindBehindRotation(desired, observed))
-                    .Concat(SpecFaults.FindRefusals(desired, observed))
+                    .Concat(SpecErrorRefusals.FindRefusals(desired, observed))
                     .Concat(NewerVersions.Find(desired.Spec))
                     .Concat(NameRules.Find(desired, observed))
                     .Concat(DataLossRules.FindForInstalls(desired.Spec, observed))

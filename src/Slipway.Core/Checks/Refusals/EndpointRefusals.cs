@@ -121,7 +121,7 @@ internal static class EndpointRefusals
             yield break;
         }
 
-        if (silence.Kind != SilenceKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
+        if (silence.Kind != EndpointOutageKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
         {
             if (!FindUnraised(desired, observed).Any())
             {
@@ -191,7 +191,7 @@ internal static class EndpointRefusals
     }
 
     private static bool IsVacant(UnassignedEndpoint free, ObservedState observed) =>
-        free.IsOnLink && observed.Cluster.EndpointSilence is { Kind: SilenceKind.Vacant };
+        free.IsOnLink && observed.Cluster.EndpointSilence is { Kind: EndpointOutageKind.Vacant };
 
     private static bool Raises(NodeObservation? seen, UnassignedEndpoint free) =>
         seen?.Config is { } config && NodeNetworkReader.ReadVirtualIps(config.Reveal()).Contains(free.Address);

@@ -38,7 +38,7 @@ public sealed record ClusterObservation
     /// Why the endpoint is unreachable; null if it responded or was not queried. The API may still be ready at a control plane's own
     /// address.
     /// </summary>
-    internal EndpointSilence? EndpointSilence { get; init; }
+    internal EndpointOutage? EndpointSilence { get; init; }
 
     /// <summary>
     /// The error from another server that responds at the planned virtual IP; null if there is none. Checked only before the cluster

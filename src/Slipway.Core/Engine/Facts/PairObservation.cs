@@ -160,7 +160,7 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>True if the query to the member's container timed out.</summary>
     public bool HasTimedOut { get; init; }
 
-    public KubeletSign Kubelet { get; init; }
+    public KubeletReachability Kubelet { get; init; }
 
     /// <summary>Why the node cannot be relied on to start or terminate the pod; null if it can.</summary>
     public string? Loss { get; init; }
@@ -169,7 +169,7 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// True if the pod could not be queried, because the command timed out or the kubelet did not respond. Only the votes on chain can then
     /// show whether the client works.
     /// </summary>
-    public bool IsOutOfSight => Problem is not null && (Kubelet != KubeletSign.Answered || HasTimedOut);
+    public bool IsOutOfSight => Problem is not null && (Kubelet != KubeletReachability.Answered || HasTimedOut);
 
     public bool IsUnread => Problem is not null && DiskRecord is null;
 
@@ -211,7 +211,7 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 }
 
 /// <summary>What running a command in a pod revealed about the node's kubelet.</summary>
-internal enum KubeletSign
+internal enum KubeletReachability
 {
     /// <summary>No command was sent, or it failed for a reason that may be unrelated to the kubelet.</summary>
     None,

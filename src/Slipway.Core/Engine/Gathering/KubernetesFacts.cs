@@ -106,8 +106,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
             ?? latest.UpgradeMarks;
     }
 
-    private EndpointSilence? ToSilence(SlipwayException? error) =>
-        error is null ? null : EndpointSilence.From(desired.Spec.Endpoint, error);
+    private EndpointOutage? ToSilence(SlipwayException? error) => error is null ? null : EndpointOutage.From(desired.Spec.Endpoint, error);
 
     private void SetKubernetes(IReadOnlyList<KubernetesNode>? nodes, string? reason) =>
         latest.Cluster = latest.Cluster with

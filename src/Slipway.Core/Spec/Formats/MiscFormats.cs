@@ -297,7 +297,8 @@ internal static class MiscFormats
         {
             ['$', ..] => "variables are not expanded; begin with ~/ for your home directory, or give the full path",
             ['~', not '/', ..] => "only ~/ is expanded; give the full path",
-            [var first, ..] when OddCharacter.Classify(first) is { Kind: OddKind.Quote or OddKind.Invisible } odd => odd.Hint,
+            [var first, ..] when ConfusableCharacter.Classify(first) is { Kind: ConfusableKind.Quote or ConfusableKind.Invisible } odd =>
+                odd.Hint,
             _ => null,
         };
 

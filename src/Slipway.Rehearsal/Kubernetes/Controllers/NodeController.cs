@@ -24,11 +24,11 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     private const string UnreachableTaint = "node.kubernetes.io/unreachable";
 
     /// <summary>Guarded by the store's lock. Observers read this while holding that lock, so a separate lock could deadlock.</summary>
-    private readonly Dictionary<string, NodeState> _states = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SimulatedKubeletState> _states = new(StringComparer.Ordinal);
 
     public event Action<string, bool>? ReadyChanged;
 
-    public NodeState? Find(string name)
+    public SimulatedKubeletState? Find(string name)
     {
         lock (objects.Store.Gate)
         {
@@ -49,7 +49,11 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             {
                 // A Node that is already Ready in the store stays Ready across an API server outage.
                 var isReady = objects.Find(BuiltInResources.Nodes, "", kubelet.Name) is { } node && Conditions.IsTrue(node.Json, "Ready");
-                _states[kubelet.Name] = new NodeState(kubelet, PodNetwork(_states.Count)) { HasNetwork = isReady, WasReady = isReady };
+                _states[kubelet.Name] = new SimulatedKubeletState(kubelet, PodNetwork(_states.Count))
+                {
+                    HasNetwork = isReady,
+                    WasReady = isReady,
+                };
             }
         }
 
@@ -81,7 +85,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         }
     }
 
-    private static void ForgetCniAfterReboot(NodeState state)
+    private static void ForgetCniAfterReboot(SimulatedKubeletState state)
     {
         var bootId = state.Kubelet.BootId?.Invoke();
         if (bootId != state.BootId && state.Kubelet.LosesCniConfigAtBoot())
@@ -157,7 +161,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     private static bool IsRunningAgent(StoredObject pod) =>
         pod.Json.Text("metadata", "labels", "k8s-app") is "cilium" or "flannel" && !pod.IsDeleting && Conditions.IsTrue(pod.Json, "Ready");
 
-    private static JsonObject NewNode(NodeState state)
+    private static JsonObject NewNode(SimulatedKubeletState state)
     {
         var name = state.Kubelet.Name;
         return new JsonObject
@@ -184,7 +188,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         };
     }
 
-    private void Update(JsonObject node, NodeState state, bool isLost)
+    private void Update(JsonObject node, SimulatedKubeletState state, bool isLost)
     {
         var wanted = TalosNodeUpdate.Create(node, state.Kubelet);
         state.IsRefused = !state.Kubelet.ControlPlane && IsRestricted(node, wanted);
@@ -212,7 +216,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     private static IEnumerable<string> ListTaints(JsonObject node) =>
         node.Items("spec", "taints").Select(taint => $"{taint.Text("key")}={taint.Text("value")}:{taint.Text("effect")}");
 
-    private static void SetConditionTaints(JsonObject spec, NodeState state, bool isLost)
+    private static void SetConditionTaints(JsonObject spec, SimulatedKubeletState state, bool isLost)
     {
         var taints = spec.EnsureList("taints");
         taints.RemoveAll(taint => taint.Text("key") is NotReadyTaint or UnreachableTaint);

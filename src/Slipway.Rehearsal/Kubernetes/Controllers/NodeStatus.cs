@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>Writes a Node's status as its kubelet does, or as the node lifecycle controller does for an unreachable node.</summary>
 internal static class NodeStatus
 {
-    public static void Write(JsonObject status, NodeState state, bool isLost, KubernetesApiOptions options)
+    public static void Write(JsonObject status, SimulatedKubeletState state, bool isLost, KubernetesApiOptions options)
     {
         var now = options.Time.GetUtcNow();
         var kubelet = state.Kubelet;

@@ -117,7 +117,7 @@ internal sealed class PodController(
         return belongsToJob && pod.Json.Text("spec", "restartPolicy") != "Always";
     }
 
-    private void Drive(StoredObject pod, NodeState node)
+    private void Drive(StoredObject pod, SimulatedKubeletState node)
     {
         var run = RunOf(pod, node);
         var now = time.GetUtcNow();
@@ -162,7 +162,7 @@ internal sealed class PodController(
 
     private static string? App(StoredObject pod) => pod.Json.Text("metadata", "labels", "k8s-app");
 
-    private bool RunsCiliumAgent(NodeState node) =>
+    private bool RunsCiliumAgent(SimulatedKubeletState node) =>
         index
             .On(node.Kubelet.Name)
             .Select(pod => objects.Find(BuiltInResources.Pods, pod.Namespace, pod.Name))
@@ -177,7 +177,7 @@ internal sealed class PodController(
         : pod.Json.Flag("spec", "hostNetwork") ? s_startTime
         : s_agentRestartTime + s_startTime;
 
-    private (string Reason, string? Message)? Problem(StoredObject pod, NodeState node) =>
+    private (string Reason, string? Message)? Problem(StoredObject pod, SimulatedKubeletState node) =>
         new PodSources(objects, pod).FindProblem()
         ?? (node.Kubelet.ContainerProblem() is { } problem ? ("RunContainerError", problem) : node.Kubelet.PodProblem(pod.Json["spec"]!));
 
@@ -195,7 +195,7 @@ internal sealed class PodController(
         }
     }
 
-    private void Stop(StoredObject pod, NodeState? node)
+    private void Stop(StoredObject pod, SimulatedKubeletState? node)
     {
         if (node is { IsUp: false })
         {
@@ -216,7 +216,7 @@ internal sealed class PodController(
         }
     }
 
-    private void Lose(StoredObject pod, NodeState state)
+    private void Lose(StoredObject pod, SimulatedKubeletState state)
     {
         if (
             time.GetUtcNow() > state.DownSince
@@ -307,7 +307,7 @@ internal sealed class PodController(
                 && other.Json.HasLabels(term.At("labelSelector", "matchLabels"))
             );
 
-    private Run RunOf(StoredObject pod, NodeState? node) =>
+    private Run RunOf(StoredObject pod, SimulatedKubeletState? node) =>
         // An unknown pod that is already Ready was started before an API server outage.
         _runs.GetOrAdd(pod.Uid, _ => new Run { Boot = node?.Boot ?? 0, IsStarted = Conditions.IsTrue(pod.Json, "Ready") });
 

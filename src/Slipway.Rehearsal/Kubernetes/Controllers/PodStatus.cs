@@ -30,7 +30,7 @@ internal static class PodStatus
         }
     }
 
-    public static void Running(JsonObject status, StoredObject pod, NodeState node, DateTimeOffset now)
+    public static void Running(JsonObject status, StoredObject pod, SimulatedKubeletState node, DateTimeOffset now)
     {
         var isRestart = status.Text("startTime") is not null;
         status["phase"] = "Running";
@@ -101,6 +101,6 @@ internal static class PodStatus
     private static long Restarts(JsonObject status, JsonObject container) =>
         status.Items("containerStatuses").FirstOrDefault(item => item.Text("name") == container.Text("name")).Number("restartCount") ?? 0;
 
-    private static string NextAddress(NodeState node) =>
+    private static string NextAddress(SimulatedKubeletState node) =>
         ServiceAddresses.Offset(node.PodNetwork, (uint)(2 + (node.NextPodAddress++ % 252))).ToString();
 }

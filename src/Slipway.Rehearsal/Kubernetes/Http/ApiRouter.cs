@@ -29,7 +29,7 @@ internal sealed class ApiRouter(
         }
         catch (ApiException error) when (!http.Response.HasStarted)
         {
-            await Answer.ErrorAsync(http, error);
+            await ApiResponse.ErrorAsync(http, error);
         }
         catch (Exception error) when (error is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested)
         {
@@ -37,7 +37,7 @@ internal sealed class ApiRouter(
         }
         catch (Exception error) when (!http.Response.HasStarted)
         {
-            await Answer.ErrorAsync(http, new ApiException(500, "InternalError", $"Internal error occurred: {error.Message}"));
+            await ApiResponse.ErrorAsync(http, new ApiException(500, "InternalError", $"Internal error occurred: {error.Message}"));
         }
     }
 
@@ -46,10 +46,10 @@ internal sealed class ApiRouter(
         switch (http.Request.Path.Value)
         {
             case "/readyz" or "/livez" or "/healthz":
-                await Answer.TextAsync(http, 200, "ok");
+                await ApiResponse.TextAsync(http, 200, "ok");
                 return true;
             case "/version" or "/version/":
-                await Answer.JsonAsync(http, 200, Version());
+                await ApiResponse.JsonAsync(http, 200, Version());
                 return true;
             default:
                 return false;
@@ -71,18 +71,18 @@ internal sealed class ApiRouter(
         var path = http.Request.Path.Value!;
         if (path is "/openapi/v3" or "/openapi/v3/")
         {
-            await Answer.JsonAsync(http, 200, OpenApiEndpoint.Index(registry));
+            await ApiResponse.JsonAsync(http, 200, OpenApiEndpoint.Index(registry));
         }
         else if (
             path.StartsWith("/openapi/v3/", StringComparison.Ordinal)
             && OpenApiEndpoint.Document(registry, path["/openapi/v3/".Length..]) is { } document
         )
         {
-            await Answer.JsonAsync(http, 200, document);
+            await ApiResponse.JsonAsync(http, 200, document);
         }
         else if (HttpMethods.IsGet(http.Request.Method) && DiscoveryEndpoint.Answer(http, registry) is { } discovery)
         {
-            await Answer.JsonAsync(http, 200, discovery.Json, discovery.ContentType);
+            await ApiResponse.JsonAsync(http, 200, discovery.Json, discovery.ContentType);
         }
         else
         {

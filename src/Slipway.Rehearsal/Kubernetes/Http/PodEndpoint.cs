@@ -59,7 +59,7 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
         var time = request.Query("timestamps") == "true" ? $"{pod.Text("status", "startTime")} " : "";
         var lines = containers.Log(pod, Container(request, pod)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var wanted = request.QueryNumber("tailLines") is { } tail ? lines.TakeLast((int)tail) : lines;
-        await Answer.TextAsync(request.Http, 200, string.Concat(wanted.Select(line => $"{time}{line}\n")));
+        await ApiResponse.TextAsync(request.Http, 200, string.Concat(wanted.Select(line => $"{time}{line}\n")));
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
                 "ServiceUnavailable",
                 $"error trying to reach service: dial tcp: connect to port {port}: connection refused"
             );
-        await Answer.TextAsync(request.Http, answer.Code, answer.Body);
+        await ApiResponse.TextAsync(request.Http, answer.Code, answer.Body);
     }
 
     private JsonObject Find(ResourceRequest request, string name) =>

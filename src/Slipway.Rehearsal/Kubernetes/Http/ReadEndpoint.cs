@@ -11,8 +11,8 @@ internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time, Act
     public async Task GetAsync(ResourceRequest request)
     {
         var item = store.Find(request.Type, request.Namespace, request.Name) ?? throw ApiException.NotFound(request.Type, request.Name);
-        var view = new ObjectView(request, time);
-        await Answer.BytesAsync(request.Http, 200, view.One(item), view.ContentType);
+        var view = new ObjectResponseFormatter(request, time);
+        await ApiResponse.BytesAsync(request.Http, 200, view.One(item), view.ContentType);
     }
 
     public async Task ListAsync(ResourceRequest request)
@@ -45,8 +45,8 @@ internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time, Act
             matching = matching[..(int)limit];
         }
 
-        var view = new ObjectView(request, time);
-        await Answer.BytesAsync(request.Http, 200, view.List(matching, metadata), view.ContentType);
+        var view = new ObjectResponseFormatter(request, time);
+        await ApiResponse.BytesAsync(request.Http, 200, view.List(matching, metadata), view.ContentType);
     }
 
     /// <summary>

@@ -36,7 +36,7 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
             return;
         }
 
-        var view = new ObjectView(request, time);
+        var view = new ObjectResponseFormatter(request, time);
         try
         {
             foreach (var item in watch.Initial.Where(item => IsVisible(request, item) && selector.Matches(item)))
@@ -63,7 +63,7 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
         ResourceRequest request,
         StoreWatch watch,
         Selector selector,
-        ObjectView view,
+        ObjectResponseFormatter view,
         bool wantsBookmarks,
         CancellationToken ended
     )

@@ -18,14 +18,14 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
         var body = await ReadObjectAsync(request.Http);
         if (request.Type.IsReview)
         {
-            await Answer.JsonAsync(request.Http, 201, AnswerReview(body, request.Http.User));
+            await ApiResponse.JsonAsync(request.Http, 201, AnswerReview(body, request.Http.User));
             return;
         }
 
         if (request is { Type.Kind: "Pod", Subresource: "eviction" })
         {
             Evict(request, DeleteOptions.Read(body["deleteOptions"], "", null, false));
-            await Answer.JsonAsync(request.Http, 201, Answer.Success(request.Type, request.Name, null));
+            await ApiResponse.JsonAsync(request.Http, 201, ApiResponse.Success(request.Type, request.Name, null));
             return;
         }
 
@@ -34,13 +34,13 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
             throw ApiException.NoSuchPath();
         }
 
-        await Answer.JsonAsync(request.Http, 201, writer.Create(request.Type, request.Namespace, body, request.WriteOptions()));
+        await ApiResponse.JsonAsync(request.Http, 201, writer.Create(request.Type, request.Namespace, body, request.WriteOptions()));
     }
 
     public async Task UpdateAsync(ResourceRequest request)
     {
         var body = await ReadObjectAsync(request.Http);
-        await Answer.JsonAsync(
+        await ApiResponse.JsonAsync(
             request.Http,
             200,
             writer.Update(request.Type, request.Namespace, request.Name, body, request.WriteOptions())
@@ -65,7 +65,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
         };
         var patch = await ReadBodyAsync(request.Http);
         var (json, isNew) = writer.Patch(request.Type, request.Namespace, request.Name, kind, patch, request.WriteOptions());
-        await Answer.JsonAsync(request.Http, isNew ? 201 : 200, json);
+        await ApiResponse.JsonAsync(request.Http, isNew ? 201 : 200, json);
     }
 
     public async Task DeleteAsync(ResourceRequest request)
@@ -73,7 +73,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
         var options = await OptionsAsync(request);
         var uid = store.Find(request.Type, request.Namespace, request.Name)?.Uid;
         var marked = Delete(request, request.Name, options);
-        await Answer.JsonAsync(request.Http, 200, marked?.Json ?? Answer.Success(request.Type, request.Name, uid));
+        await ApiResponse.JsonAsync(request.Http, 200, marked?.Json ?? ApiResponse.Success(request.Type, request.Name, uid));
     }
 
     public async Task DeleteCollectionAsync(ResourceRequest request)
@@ -86,7 +86,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
             Delete(request with { Namespace = item.Namespace }, item.Name, options with { Uid = item.Uid });
         }
 
-        await Answer.JsonAsync(
+        await ApiResponse.JsonAsync(
             request.Http,
             200,
             new JsonObject

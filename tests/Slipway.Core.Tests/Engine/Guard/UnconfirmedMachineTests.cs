@@ -121,7 +121,7 @@ public sealed class UnconfirmedMachineTests : RunningClusterTests
         Reports["cp3"] = seen => seen with { Mode = mode, Stage = stage, BootId = bootId };
         var requests = 0;
 
-        await DownRequest.For(run).SendAsync(Node.Spec, run.Facts.Nodes["cp3"], RequestAsync, Cancel);
+        await NodeShutdownRequest.For(run).SendAsync(Node.Spec, run.Facts.Nodes["cp3"], RequestAsync, Cancel);
 
         Assert.Equal(1, requests);
 

@@ -34,7 +34,7 @@ public sealed class SilentEndpointTests
         var observed = blank with
         {
             Nodes = blank.Nodes.ToDictionary(node => node.Key, node => node.Value with { Links = [link] }),
-            Cluster = new() { EndpointSilence = EndpointSilence.From(desired.Spec.Endpoint, new SocketException((int)error)) },
+            Cluster = new() { EndpointSilence = EndpointOutage.From(desired.Spec.Endpoint, new SocketException((int)error)) },
         };
 
         Assert.Matches(
@@ -48,7 +48,7 @@ public sealed class SilentEndpointTests
     {
         var error = new ProxyException(ProxyFailure.Proxy, "the proxy does not work: Connection refused");
 
-        Assert.Equal(SilenceKind.NoReply, EndpointSilence.From(Sample.Desired().Spec.Endpoint, error).Kind);
+        Assert.Equal(EndpointOutageKind.NoReply, EndpointOutage.From(Sample.Desired().Spec.Endpoint, error).Kind);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class SilentEndpointTests
         var refusals = TrustRefusalsTests.Find("1.13.9", config, config.Replace("10.0.0.10", "10.0.0.99", StringComparison.Ordinal), seen =>
             seen with
             {
-                EndpointSilence = new(SilenceKind.Vacant, "no route"),
+                EndpointSilence = new(EndpointOutageKind.Vacant, "no route"),
             }
         );
 

@@ -227,13 +227,13 @@ public sealed class ReinstallTests
         Change("default");
         var record = Approve(Review(new DaemonRecord()));
 
-        var nodes = new BlankNodes([new Reinstall.Unseen("w1", "cp1 does not answer")], record, _desired.Spec, s_now);
+        var nodes = new ReinstallScheduler([new Reinstall.Unseen("w1", "cp1 does not answer")], record, _desired.Spec, s_now);
 
         Assert.Null(nodes.Due);
         Assert.Equal(record.Reinstalls, nodes.Into(record).Reinstalls);
     }
 
-    private static DaemonRecord Approve(BlankNodes nodes)
+    private static DaemonRecord Approve(ReinstallScheduler nodes)
     {
         var record = nodes.Into(new DaemonRecord());
         return record.With(new ReinstallApproval(record.Reinstalls[0].Node, record.Reinstalls[0].Digest, "operator", s_now));
@@ -250,7 +250,7 @@ public sealed class ReinstallTests
         Assert.Equal("the daemon builds no installer: run 'slipway reprovision w1'", refused.Reason);
     }
 
-    private BlankNodes Review(DaemonRecord record, DateTimeOffset? now = null) =>
+    private ReinstallScheduler Review(DaemonRecord record, DateTimeOffset? now = null) =>
         new([ReinstallPlanner.Plan(_desired, Node, _seen, record, now ?? s_now)], record, _desired.Spec, now ?? s_now);
 
     private void Change(string change)

@@ -219,7 +219,7 @@ public sealed class RepairRulesTests
     {
         Apply(change);
 
-        var nodes = new BlankNodes([PlanReinstall()], new DaemonRecord(), _desired.Spec, s_now);
+        var nodes = new ReinstallScheduler([PlanReinstall()], new DaemonRecord(), _desired.Spec, s_now);
 
         Assert.Null(nodes.Due);
         Assert.Contains(reason, Assert.Single(nodes.Into(new RepairState()).Held).Reason, StringComparison.Ordinal);
@@ -231,7 +231,7 @@ public sealed class RepairRulesTests
         var reinstall = (Reinstall.Prepared)PlanReinstall() with { Plan = new Plan([Reboot(PhaseIds.Upgrade, "w1")], []) };
         var spec = _desired.Spec with { MaintenanceWindows = [MaintenanceWindow.Read("Sun 02:00-03:00 UTC")!] };
 
-        var nodes = new BlankNodes([reinstall], _record, spec, s_now);
+        var nodes = new ReinstallScheduler([reinstall], _record, spec, s_now);
 
         Assert.Null(nodes.Due);
         Assert.Equal(HeldKind.Window, Assert.Single(nodes.Into(new RepairState()).Held).Kind);
@@ -339,7 +339,7 @@ public sealed class RepairRulesTests
     /// <summary>Returns why a daemon that runs on cp3 holds the last of these actions; null if it does not.</summary>
     private string? FindHoldOfLast(params PlannedAction[] actions)
     {
-        var own = new OwnNode(_desired.Spec, ["cp3"]);
+        var own = new DaemonHostNode(_desired.Spec, ["cp3"]);
         var process = new DaemonProcess(new AppliedPartsTracker(), action => own.FindHold(action, "standby"), CanHandOver: true);
         var choice = new RepairChoice(_desired, _observed, new Plan(actions, []), _record, s_now, process);
         return choice.Held.SingleOrDefault(held => held.Target == actions[^1].Target && held.Summary == actions[^1].Summary)?.Reason;

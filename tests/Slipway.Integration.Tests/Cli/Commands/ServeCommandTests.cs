@@ -102,7 +102,11 @@ public sealed class ServeCommandTests
     {
         using var line = new StringWriter();
 
-        new LogLines(forJournal).Write(new LogEntry<string>(level, "serve", 0, "'slipway up'\n\e", null, (text, _) => text), null, line);
+        new JsonLogFormatter(forJournal).Write(
+            new LogEntry<string>(level, "serve", 0, "'slipway up'\n\e", null, (text, _) => text),
+            null,
+            line
+        );
 
         Assert.StartsWith(start, line.ToString(), StringComparison.Ordinal);
         Assert.Contains(@"'slipway up'\n\u001B", line.ToString(), StringComparison.Ordinal);

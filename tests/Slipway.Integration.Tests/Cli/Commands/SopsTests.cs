@@ -99,8 +99,12 @@ public sealed class SopsTests : IDisposable
         var converged = Sample.Converged(sample);
         var blank = converged with { Nodes = sample.Spec.Nodes.ToDictionary(node => node.Name, node => Sample.Maintenance(node)) };
 
-        Assert.Empty(SpecFaults.FindRefusals(sample, converged));
-        Assert.Contains("no section 'sops'", Assert.Single(SpecFaults.FindRefusals(sample, blank)).Message, StringComparison.Ordinal);
+        Assert.Empty(SpecErrorRefusals.FindRefusals(sample, converged));
+        Assert.Contains(
+            "no section 'sops'",
+            Assert.Single(SpecErrorRefusals.FindRefusals(sample, blank)).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

@@ -72,7 +72,7 @@ public sealed class CommandPrinterTests
         var entry = new LogEntry<object>(LogLevel.Warning, "serve", 0, fields, null, (_, _) => "run: slipway up");
         using var line = new StringWriter();
 
-        new CommandLogFormatter(new LogLines(forJournal: false), printer).Write(entry, null, line);
+        new CommandLogFormatter(new JsonLogFormatter(forJournal: false), printer).Write(entry, null, line);
 
         var logged = JsonNode.Parse(line.ToString())!;
         Assert.Equal($"run: {expected}", $"{logged["Message"]}");

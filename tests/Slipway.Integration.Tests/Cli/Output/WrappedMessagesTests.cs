@@ -59,7 +59,7 @@ public sealed class WrappedMessagesTests
     public void The_daemon_logs_sentences_on_a_terminal()
     {
         using var text = new StringWriter();
-        var lines = new TerminalLogLines(50, color: false, new FakeTimeProvider(new(2026, 3, 2, 14, 30, 0, TimeSpan.Zero)));
+        var lines = new TerminalLogFormatter(50, color: false, new FakeTimeProvider(new(2026, 3, 2, 14, 30, 0, TimeSpan.Zero)));
 
         lines.Write(
             new LogEntry<string>(LogLevel.Warning, "serve", 0, "could not check the cluster:\nno answer\e", null, (state, _) => state),

@@ -99,7 +99,7 @@ public sealed class EtcdRuleTests
         bench.Nodes[1].PowerCut(TimeSpan.FromMinutes(5));
         Assert.Equal(3, bench.Node.EtcdMembers().Count);
         bench.Nodes[2].PowerCut(TimeSpan.FromMinutes(5));
-        Assert.Equal(RefusalCode.Unknown, Assert.Throws<Refusal>(() => bench.Node.EtcdMembers()).Code);
+        Assert.Equal(RefusalCode.Unknown, Assert.Throws<SimulatedRpcException>(() => bench.Node.EtcdMembers()).Code);
         Assert.False(bench.Kubernetes.Available);
         await bench.Until(() => bench.Kubernetes.Available);
     }
@@ -162,7 +162,7 @@ public sealed class EtcdRuleTests
 
     private static void Refused(RehearsedNode node, RefusalCode code, string words)
     {
-        var refusal = Assert.Throws<Refusal>(() => node.Bootstrap());
+        var refusal = Assert.Throws<SimulatedRpcException>(() => node.Bootstrap());
         Assert.Equal(code, refusal.Code);
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
     }

@@ -77,7 +77,7 @@ public sealed class ProxyTests
             await TcpDialer.ConnectAsync(endpoint.Host, endpoint.Port, settings, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(isRefused ? SilenceKind.Refused : SilenceKind.NoReply, EndpointSilence.From(endpoint, error).Kind);
+        Assert.Equal(isRefused ? EndpointOutageKind.Refused : EndpointOutageKind.NoReply, EndpointOutage.From(endpoint, error).Kind);
     }
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class ObservationTests
     public void Packets_from_before_and_time_without_stake_do_not_count()
     {
         var cell = Samples.Full.Counters[0];
-        var observation = new Observation([cell], _time);
+        var observation = new TrafficObservation([cell], _time);
         _time.Advance(TimeSpan.FromSeconds(30));
         Assert.Empty(observation.Advance([cell], hasStake: false).Counters);
         _time.Advance(TimeSpan.FromSeconds(10));
@@ -28,7 +28,7 @@ public sealed class ObservationTests
     [Fact]
     public void A_sender_with_one_sample_in_fifty_stands_out_of_a_forged_flood()
     {
-        var observation = new Observation([], _time);
+        var observation = new TrafficObservation([], _time);
         for (var number = 0; number < 50_000; number++)
         {
             var source = number % 50 == 49 ? IPAddress.Parse("198.51.100.14") : new IPAddress(45 + ((long)number << 8));

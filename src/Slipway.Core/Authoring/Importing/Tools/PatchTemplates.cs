@@ -170,10 +170,10 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         }
 
         _spec.Put("variables", Write(replaced.Values.SelectMany(template => template.SharedValues)));
-        _spec.Put("variableFiles", files.Count > 0 ? Tree.Texts(files) : null);
+        _spec.Put("variableFiles", files.Count > 0 ? YamlBuilder.Texts(files) : null);
 
         YamlMappingNode? Write(IEnumerable<KeyValuePair<string, string>> values) =>
-            Tree.Section(
+            YamlBuilder.Section(
                 values.DistinctBy(value => value.Key).Select(value => (value.Key, (YamlNode?)ToVariable(value.Key, value.Value).ToYaml()))
             );
     }
@@ -210,11 +210,11 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         {
             while (FindCommonFirst(members) is { } path && groups.GetValueOrDefault(path) == group)
             {
-                shared.Put(group, Tree.Texts([.. shared.Find(group).Texts(), path]));
+                shared.Put(group, YamlBuilder.Texts([.. shared.Find(group).Texts(), path]));
                 foreach (var node in members)
                 {
                     var rest = node.Find("patches").Texts().Skip(1).ToList();
-                    node.Put("patches", rest.Count > 0 ? Tree.Texts(rest) : null);
+                    node.Put("patches", rest.Count > 0 ? YamlBuilder.Texts(rest) : null);
                 }
             }
         }

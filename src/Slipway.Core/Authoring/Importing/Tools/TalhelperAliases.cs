@@ -36,7 +36,7 @@ internal static class TalhelperAliases
                 }
 
                 link.Put("deviceSelector", null);
-                link.Put("interface", Tree.Text(name));
+                link.Put("interface", YamlBuilder.Text(name));
                 documents.Add(Alias(name, selector));
             }
 
@@ -70,7 +70,7 @@ internal static class TalhelperAliases
             conditions.Add(Scalars.IsTrue(physical) ? "link.type == 1" : "link.type != 1");
         }
 
-        var match = Tree.Text(string.Join(" && ", conditions));
-        return Tree.Document("LinkAliasConfig", ("name", Tree.Text(name)), ("selector", Tree.Map(("match", match))));
+        var match = YamlBuilder.Text(string.Join(" && ", conditions));
+        return YamlBuilder.Document("LinkAliasConfig", ("name", YamlBuilder.Text(name)), ("selector", YamlBuilder.Map(("match", match))));
     }
 }

@@ -39,14 +39,14 @@ internal static class TalhelperConfig
         var annotations = setting("nodeAnnotations");
         var servers = setting("nameservers");
         var noSearch = setting("disableSearchDomain");
-        var name = hostname is null ? null : Tree.Text(hostname);
-        var network = Tree.Section(("hostname", name), ("nameservers", servers), ("disableSearchDomain", noSearch));
-        var config = Tree.Map(
+        var name = hostname is null ? null : YamlBuilder.Text(hostname);
+        var network = YamlBuilder.Section(("hostname", name), ("nameservers", servers), ("disableSearchDomain", noSearch));
+        var config = YamlBuilder.Map(
             (
                 "machine",
-                Tree.Section(
+                YamlBuilder.Section(
                     ("network", hasNetworkDocuments ? null : network),
-                    ("install", Tree.Section(("extraKernelArgs", kernelArguments))),
+                    ("install", YamlBuilder.Section(("extraKernelArgs", kernelArguments))),
                     ("nodeAnnotations", hasNodeDocument ? null : annotations)
                 )
             )
@@ -55,7 +55,7 @@ internal static class TalhelperConfig
         {
             if (setting(key) is { } value)
             {
-                place[..^1].Aggregate(config, Section).Put(Tree.Text(place[^1]), value.Copy());
+                place[..^1].Aggregate(config, Section).Put(YamlBuilder.Text(place[^1]), value.Copy());
             }
         }
 
@@ -69,7 +69,7 @@ internal static class TalhelperConfig
 
         if (hasNodeDocument && annotations is not null)
         {
-            documents.Add(Tree.Document("KubeNodeConfig", ("annotations", annotations)));
+            documents.Add(YamlBuilder.Document("KubeNodeConfig", ("annotations", annotations)));
         }
 
         documents.AddRange(s_documents.SelectMany(kind => setting(kind.Key).Maps().Select(item => Document(kind.Kind, item))));
@@ -81,18 +81,20 @@ internal static class TalhelperConfig
     {
         if (hostname is not null)
         {
-            yield return Tree.Document("HostnameConfig", ("hostname", hostname));
+            yield return YamlBuilder.Document("HostnameConfig", ("hostname", hostname));
         }
 
         if ((servers ?? noSearch) is not null)
         {
-            yield return Tree.Document(
+            yield return YamlBuilder.Document(
                 "ResolverConfig",
                 (
                     "nameservers",
-                    servers is null ? null : Tree.List(servers.Texts().Select(server => Tree.Map(("address", Tree.Text(server)))))
+                    servers is null
+                        ? null
+                        : YamlBuilder.List(servers.Texts().Select(server => YamlBuilder.Map(("address", YamlBuilder.Text(server)))))
                 ),
-                ("searchDomains", Tree.Section(("disableDefault", noSearch)))
+                ("searchDomains", YamlBuilder.Section(("disableDefault", noSearch)))
             );
         }
     }
@@ -104,7 +106,10 @@ internal static class TalhelperConfig
             yield break;
         }
 
-        yield return Tree.Document("NetworkDefaultActionConfig", ("ingress", Tree.Text(firewall.Find("defaultAction").Text() ?? "block")));
+        yield return YamlBuilder.Document(
+            "NetworkDefaultActionConfig",
+            ("ingress", YamlBuilder.Text(firewall.Find("defaultAction").Text() ?? "block"))
+        );
         foreach (var rule in firewall.Find("rules").Maps())
         {
             yield return Document("NetworkRuleConfig", rule);
@@ -112,7 +117,7 @@ internal static class TalhelperConfig
     }
 
     private static YamlMappingNode Document(string kind, YamlMappingNode content) =>
-        Tree.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
+        YamlBuilder.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
 
     /// <summary>Returns the mapping under a key, and adds it if it is missing.</summary>
     private static YamlMappingNode Section(YamlMappingNode parent, string key)

@@ -20,7 +20,7 @@ internal static class TalhelperFiles
             entry.Put("skipEnvsubst", null);
             if (entry.Find(key).Text() is ['@', .. var path])
             {
-                entry.Put(key, Tree.Text(Content(path.Trim(), expands, draft)));
+                entry.Put(key, YamlBuilder.Text(Content(path.Trim(), expands, draft)));
             }
         }
 

@@ -78,10 +78,10 @@ internal sealed class TalhelperNode
         var image = (patched == own.Installer ? own : new ImportedImage(patched)) with { SecureBoot = SecureBoot };
         var nodes = Machines()
             .Select(machine =>
-                Tree.Map(
-                    ("name", Tree.Text(machine.Name)),
-                    ("address", Tree.Text(machine.Address)),
-                    ("role", Tree.Text(IsControlPlane ? "controlplane" : "worker")),
+                YamlBuilder.Map(
+                    ("name", YamlBuilder.Text(machine.Name)),
+                    ("address", YamlBuilder.Text(machine.Address)),
+                    ("role", YamlBuilder.Text(IsControlPlane ? "controlplane" : "worker")),
                     (
                         "install",
                         ToolInstall.Write(machine.Name, applied, _draft, _node.TakeOver("installDiskSelector"), _node.Text("installDisk"))
@@ -89,7 +89,7 @@ internal sealed class TalhelperNode
                     ("talos", image.Write(ownVersion: null, allSecureBoot)),
                     ("labels", Setting("nodeLabels")?.Copy()),
                     ("taints", Setting("nodeTaints")?.Copy()),
-                    ("patches", patches.Count == 0 ? null : Tree.Texts(patches))
+                    ("patches", patches.Count == 0 ? null : YamlBuilder.Texts(patches))
                 )
             )
             .ToList();
@@ -120,7 +120,7 @@ internal sealed class TalhelperNode
 
     /// <summary>Concatenates two lists; null unless both values are lists.</summary>
     private static YamlSequenceNode? ConcatLists(YamlNode? own, YamlNode? shared) =>
-        own is YamlSequenceNode first && shared is YamlSequenceNode more ? Tree.List([.. first, .. more]) : null;
+        own is YamlSequenceNode first && shared is YamlSequenceNode more ? YamlBuilder.List([.. first, .. more]) : null;
 
     private static bool IsZero(YamlNode? value) => value.IsNil() || value.Text() is "" or "false" or "False" or "FALSE";
 
@@ -137,7 +137,7 @@ internal sealed class TalhelperNode
             _draft.Output.LeaveOut($"{_name}: {key}.{name} is a template: add the value that 'talhelper genconfig' generates");
         }
 
-        return Tree.Section(entries[false].Select(entry => (entry.Key, (YamlNode?)Tree.Text(entry.Value))));
+        return YamlBuilder.Section(entries[false].Select(entry => (entry.Key, (YamlNode?)YamlBuilder.Text(entry.Value))));
     }
 
     /// <summary>

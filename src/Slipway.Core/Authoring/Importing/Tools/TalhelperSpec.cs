@@ -28,33 +28,36 @@ internal static class TalhelperSpec
         ]);
         string[] secretFiles = ["talsecret.yaml", "talsecret.sops.yaml", "talsecret.yml", "talsecret.sops.yml"];
         var secrets = Array.Find(secretFiles, file => draft.Folder.Read(file) is not null) ?? "secrets.yaml";
-        return Tree.Map(
-            ("name", Tree.Text(name is not null && draft.MissingVariables(name).Count > 0 ? name : SpecTree.ClusterName(name))),
+        return YamlBuilder.Map(
+            (
+                "name",
+                YamlBuilder.Text(name is not null && draft.MissingVariables(name).Count > 0 ? name : ImportedSpecBuilder.ClusterName(name))
+            ),
             ("endpoint", draft.Required("endpoint", root.Text("endpoint"))),
             ("talos", WriteTalos(talos, factory, secureBoot)),
             (
                 "kubernetes",
-                Tree.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
+                YamlBuilder.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
             ),
             ("network", ReadNetwork(root)),
-            ("secrets", Tree.Text(secrets)),
+            ("secrets", YamlBuilder.Text(secrets)),
             ("patches", patches),
-            ("nodes", Tree.List(nodes))
+            ("nodes", YamlBuilder.List(nodes))
         );
     }
 
     private static YamlMappingNode WriteTalos(string talos, string factory, bool secureBoot) =>
-        Tree.Map(
-            ("version", Tree.Text(talos)),
-            ("factory", factory == ClusterSpec.PublicFactory ? null : Tree.Text(factory)),
-            ("secureBoot", secureBoot ? Tree.True : null)
+        YamlBuilder.Map(
+            ("version", YamlBuilder.Text(talos)),
+            ("factory", factory == ClusterSpec.PublicFactory ? null : YamlBuilder.Text(factory)),
+            ("secureBoot", secureBoot ? YamlBuilder.True : null)
         );
 
     private static YamlMappingNode? ReadNetwork(TrackedYamlMap root) =>
-        Tree.Section(
+        YamlBuilder.Section(
             ("podCIDRs", root.TakeOver("clusterPodNets")),
             ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
-            ("dnsDomain", root.Text("domain") is { } domain ? Tree.Text(domain) : null)
+            ("dnsDomain", root.Text("domain") is { } domain ? YamlBuilder.Text(domain) : null)
         );
 
     /// <summary>
@@ -71,7 +74,7 @@ internal static class TalhelperSpec
     {
         var first = draft.KeepClusterName(root.Text("clusterName"), root.Text("endpoint"), talos);
         List<string> all = root.TakeOver("additionalMachineCertSans") is { } names
-            ? [.. first, draft.Keep("certificate-names", [Tree.Map(("machine", Tree.Map(("certSANs", names))))])]
+            ? [.. first, draft.Keep("certificate-names", [YamlBuilder.Map(("machine", YamlBuilder.Map(("certSANs", names))))])]
             : first;
         List<string> cluster = ControlPlaneSettings(root, talos, draft) is { Count: > 0 } settings
             ? [draft.Keep("control-planes", settings)]
@@ -108,17 +111,17 @@ internal static class TalhelperSpec
         var schedules = root.IsTrue("allowSchedulingOnMasters") | root.IsTrue("allowSchedulingOnControlPlanes");
         var names = root.TakeOver("additionalApiServerCertSans");
         var hasDocuments = ToolDraft.IsAtLeast(talos, 14);
-        var cluster = Tree.Section(
-            ("allowSchedulingOnControlPlanes", schedules && !hasDocuments ? Tree.True : null),
-            ("apiServer", hasDocuments ? null : Tree.Section(("certSANs", names))),
+        var cluster = YamlBuilder.Section(
+            ("allowSchedulingOnControlPlanes", schedules && !hasDocuments ? YamlBuilder.True : null),
+            ("apiServer", hasDocuments ? null : YamlBuilder.Section(("certSANs", names))),
             ("inlineManifests", TalhelperFiles.WithContents(root.TakeOver("inlineManifests"), "contents", draft))
         );
-        var untainted = Tree.Map(("node-role.kubernetes.io/control-plane", Tree.Map(("$patch", Tree.Text("delete")))));
+        var untainted = YamlBuilder.Map(("node-role.kubernetes.io/control-plane", YamlBuilder.Map(("$patch", YamlBuilder.Text("delete")))));
         YamlMappingNode?[] documents =
         [
-            Tree.Section(("cluster", cluster)),
-            hasDocuments && schedules ? Tree.Document("KubeNodeConfig", ("taints", untainted)) : null,
-            hasDocuments && names is not null ? Tree.Document("KubeAPIServerConfig", ("certExtraSANs", names)) : null,
+            YamlBuilder.Section(("cluster", cluster)),
+            hasDocuments && schedules ? YamlBuilder.Document("KubeNodeConfig", ("taints", untainted)) : null,
+            hasDocuments && names is not null ? YamlBuilder.Document("KubeAPIServerConfig", ("certExtraSANs", names)) : null,
         ];
         return [.. documents.OfType<YamlMappingNode>()];
     }

@@ -136,7 +136,7 @@ internal sealed class ToolDraft
     {
         if (value is not null)
         {
-            return Tree.Text(value);
+            return YamlBuilder.Text(value);
         }
 
         Output.NotePlaceholder($"the file does not set {key}: add it to cluster.yaml");
@@ -188,15 +188,15 @@ internal sealed class ToolDraft
     /// <summary>Returns a patch that preserves a cluster name that is invalid in a spec; empty for a valid name.</summary>
     public List<string> KeepClusterName(string? name, string? endpoint, string talos)
     {
-        if (name is null || name == SpecTree.ClusterName(name))
+        if (name is null || name == ImportedSpecBuilder.ClusterName(name))
         {
             return [];
         }
 
-        var endpointValue = endpoint is null ? null : Tree.Text(endpoint);
+        var endpointValue = endpoint is null ? null : YamlBuilder.Text(endpoint);
         var patch = IsAtLeast(talos, 14)
-            ? Tree.Document("KubeClusterConfig", ("clusterName", Tree.Text(name)), ("endpoint", endpointValue))
-            : Tree.Map(("cluster", Tree.Map(("clusterName", Tree.Text(name)))));
+            ? YamlBuilder.Document("KubeClusterConfig", ("clusterName", YamlBuilder.Text(name)), ("endpoint", endpointValue))
+            : YamlBuilder.Map(("cluster", YamlBuilder.Map(("clusterName", YamlBuilder.Text(name)))));
         return [Keep("cluster-name", [patch])];
     }
 
@@ -217,5 +217,7 @@ internal sealed class ToolDraft
         ];
 
     public static YamlMappingNode? Patches(IEnumerable<(string Key, IReadOnlyList<string> Paths)> groups) =>
-        Tree.Section(groups.Select(group => (group.Key, (YamlNode?)(group.Paths.Count == 0 ? null : Tree.Texts(group.Paths)))));
+        YamlBuilder.Section(
+            groups.Select(group => (group.Key, (YamlNode?)(group.Paths.Count == 0 ? null : YamlBuilder.Texts(group.Paths))))
+        );
 }

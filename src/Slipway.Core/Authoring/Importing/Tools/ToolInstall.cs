@@ -50,7 +50,7 @@ internal static class ToolInstall
             wipes = false;
         }
 
-        return Tree.Map((key, Tree.Text(value)), ("wipe", wipes ? Tree.True : null));
+        return YamlBuilder.Map((key, YamlBuilder.Text(value)), ("wipe", wipes ? YamlBuilder.True : null));
     }
 
     /// <summary>Removes the install settings from all patches, where they would contradict the next edit of the spec.</summary>
@@ -90,7 +90,7 @@ internal static class ToolInstall
             {
                 case "extraKernelArgs" when value.Texts().TrueForAll(DraftImage.CanBeWritten):
                     var talos = node.Find("talos") as YamlMappingNode ?? [];
-                    talos.Put("kernelArgs", Tree.Texts(talos.Find("kernelArgs").Texts().Union(value.Texts())));
+                    talos.Put("kernelArgs", YamlBuilder.Texts(talos.Find("kernelArgs").Texts().Union(value.Texts())));
                     node.Put("talos", talos);
                     output.Note($"{Old}.extraKernelArgs are now in talos.kernelArgs, so the nodes need an installer that has them");
                     break;

@@ -129,11 +129,11 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
 
     private void WriteKey(string? clusterMtu)
     {
-        var mtu = Tree.Number(Link.Mtu ?? ToolNetwork.EthernetMtu);
-        var key = Tree.Map(
-            ("name", Tree.Text(Link.Name)),
+        var mtu = YamlBuilder.Number(Link.Mtu ?? ToolNetwork.EthernetMtu);
+        var key = YamlBuilder.Map(
+            ("name", YamlBuilder.Text(Link.Name)),
             ("mtu", mtu.Value == clusterMtu ? null : mtu),
-            ("addresses", Link.Addresses.Count == 0 ? null : Tree.Texts(Link.Addresses.Select(address => $"{address}"))),
+            ("addresses", Link.Addresses.Count == 0 ? null : YamlBuilder.Texts(Link.Addresses.Select(address => $"{address}"))),
             ("gateway", Entries.Select(FindDefaultRoute).LastOrDefault(route => route is not null)?.Find("gateway")?.Copy()),
             ("bond", Link.Kind == LinkKind.Bond ? WriteBond() : null)
         );
@@ -143,9 +143,9 @@ internal sealed record ToolInterface(YamlMappingNode Node, NetworkLink Link, Lis
     private YamlMappingNode WriteBond()
     {
         // Without a mode the kernel uses balance-rr, whereas the spec would use 802.3ad.
-        return Tree.Map(
-            ("members", Tree.List(Link.Lower.Select(member => Tree.Map(("name", Tree.Text(member)))))),
-            ("mode", FindSetting("bondMode") ?? FindSetting("mode") ?? Tree.Text("balance-rr")),
+        return YamlBuilder.Map(
+            ("members", YamlBuilder.List(Link.Lower.Select(member => YamlBuilder.Map(("name", YamlBuilder.Text(member)))))),
+            ("mode", FindSetting("bondMode") ?? FindSetting("mode") ?? YamlBuilder.Text("balance-rr")),
             ("lacpRate", FindSetting("lacpRate")),
             ("xmitHashPolicy", FindSetting("xmitHashPolicy")),
             ("miimon", FindSetting("miimon"))

@@ -58,25 +58,31 @@ internal static class ToolNetwork
 
     public static void Complete(YamlMappingNode spec, ToolDraft draft)
     {
-        spec.Put("endpoint", spec.Find("endpoint").Text() is { } endpoint ? Tree.Text(SpecTree.Endpoint(endpoint)) : null);
+        spec.Put(
+            "endpoint",
+            spec.Find("endpoint").Text() is { } endpoint ? YamlBuilder.Text(ImportedSpecBuilder.Endpoint(endpoint)) : null
+        );
         var network = spec.Find("network") as YamlMappingNode ?? [];
         var isIpv6 = Uri.TryCreate(spec.Find("endpoint").Text(), UriKind.Absolute, out var url) && url.HostNameType == UriHostNameType.IPv6;
         var nodes = spec.Find("nodes");
         var configs = nodes.Maps().Select(node => ToolDraft.PatchesOf(spec, node).SelectMany(draft.Documents).ToList()).ToList();
         foreach (var (key, field, ipv6) in new[] { ("podCIDRs", "podSubnets", Ipv6Pods), ("serviceCIDRs", "serviceSubnets", Ipv6Services) })
         {
-            var fallback = isIpv6 ? Tree.Texts([ipv6]) : null;
+            var fallback = isIpv6 ? YamlBuilder.Texts([ipv6]) : null;
             network.Put(key, Patched(configs, field) ?? network.Find(key) ?? fallback);
         }
 
         network.Put("dnsDomain", Patched(configs, "dnsDomain") ?? network.Find("dnsDomain"));
         var mtu = nodes.Maps().Zip(configs, SmallestMtu).DefaultIfEmpty(EthernetMtu).Min();
         var cilium = LiveCilium.Defaults;
-        network.Put("mtu", Tree.Number(Math.Clamp(mtu, 1280, 9216)));
-        network.Put("tunnel", Tree.Text(cilium.Tunnel));
+        network.Put("mtu", YamlBuilder.Number(Math.Clamp(mtu, 1280, 9216)));
+        network.Put("tunnel", YamlBuilder.Text(cilium.Tunnel));
         spec.Put("network", network);
-        spec.Put("cilium", Tree.Map(("version", ToolVersions.ChooseCilium(spec)), ("masquerade", Tree.Text(cilium.Masquerade))));
-        spec.Put("policies", Tree.Map(("enabled", Tree.False), ("audit", Tree.False)));
+        spec.Put(
+            "cilium",
+            YamlBuilder.Map(("version", ToolVersions.ChooseCilium(spec)), ("masquerade", YamlBuilder.Text(cilium.Masquerade)))
+        );
+        spec.Put("policies", YamlBuilder.Map(("enabled", YamlBuilder.False), ("audit", YamlBuilder.False)));
         // Move the long node list to the end of the file.
         spec.Put("nodes", null);
         spec.Put("nodes", nodes);
@@ -105,9 +111,9 @@ internal static class ToolNetwork
     /// </summary>
     public static NodeNetwork ReadNetwork(List<YamlMappingNode> patches, string address)
     {
-        var interfaces = Tree.List(patches.SelectMany(patch => patch.FindPath("machine.network.interfaces").Maps()));
+        var interfaces = YamlBuilder.List(patches.SelectMany(patch => patch.FindPath("machine.network.interfaces").Maps()));
         var documents = patches
-            .Prepend(Tree.Map(("machine", Tree.Map(("network", Tree.Map(("interfaces", interfaces)))))))
+            .Prepend(YamlBuilder.Map(("machine", YamlBuilder.Map(("network", YamlBuilder.Map(("interfaces", interfaces)))))))
             .Select(patch => MachineConfigText.Identify("patch", patch, new List<Diagnostic>()));
         return NodeNetworkReader.Read([.. documents.OfType<ConfigDocument>()], address);
     }

@@ -65,7 +65,7 @@ internal sealed class ToolPatches(YamlMappingNode spec, ToolDraft draft)
         void Replace(YamlMappingNode owner, string key)
         {
             var paths = owner.Find(key).Texts().Select(path => copies.GetValueOrDefault(path, path)).OfType<string>().ToList();
-            owner.Put(key, paths.Count > 0 ? Tree.Texts(paths) : null);
+            owner.Put(key, paths.Count > 0 ? YamlBuilder.Texts(paths) : null);
         }
     }
 

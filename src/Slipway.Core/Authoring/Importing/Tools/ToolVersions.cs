@@ -21,7 +21,7 @@ internal static class ToolVersions
     public static YamlNode? ChooseCilium(YamlMappingNode spec) =>
         ReleaseVersion.TryParse(spec.FindPath("kubernetes.version").Text(), out var kubernetes)
         && ReleaseVersion.TryParse(spec.FindPath("talos.version").Text(), out var talos)
-            ? Tree.Text($"{DraftVersions.ChooseCilium(kubernetes, talos)}")
+            ? YamlBuilder.Text($"{DraftVersions.ChooseCilium(kubernetes, talos)}")
             : null;
 
     /// <summary>Sets configs.contract for files of Talos 1.13 or earlier, so that their patches stay valid after an upgrade.</summary>
@@ -30,7 +30,7 @@ internal static class ToolVersions
         var versions = spec.Find("nodes").Maps().Prepend(spec).Select(owner => owner.FindPath("talos.version").Text());
         if (!versions.Any(version => version is not null && ToolDraft.IsAtLeast(version, 14)))
         {
-            spec.Put("configs", Tree.Map(("contract", Tree.Text("v1.13"))));
+            spec.Put("configs", YamlBuilder.Map(("contract", YamlBuilder.Text("v1.13"))));
         }
     }
 

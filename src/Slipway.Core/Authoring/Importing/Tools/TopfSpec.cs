@@ -42,17 +42,17 @@ internal static class TopfSpec
         var name = root.Text("clusterName");
         var endpoint = root.Text("clusterEndpoint");
         List<string> all = [.. draft.KeepClusterName(name, endpoint, talos), .. commonPatches];
-        return Tree.Map(
-            ("name", Tree.Text(SpecTree.ClusterName(name))),
+        return YamlBuilder.Map(
+            ("name", YamlBuilder.Text(ImportedSpecBuilder.ClusterName(name))),
             ("endpoint", draft.Required("endpoint", endpoint)),
-            ("talos", Tree.Map(("version", Tree.Text(talos)))),
+            ("talos", YamlBuilder.Map(("version", YamlBuilder.Text(talos)))),
             (
                 "kubernetes",
-                Tree.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
+                YamlBuilder.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
             ),
-            ("secrets", Tree.Text(root.Text("secretsPath") ?? "secrets.yaml")),
+            ("secrets", YamlBuilder.Text(root.Text("secretsPath") ?? "secrets.yaml")),
             ("patches", ToolDraft.Patches([("all", all), ("controlPlane", controlPlanePatches), ("worker", workerPatches)])),
-            ("nodes", Tree.List(stanzas))
+            ("nodes", YamlBuilder.List(stanzas))
         );
     }
 
@@ -85,13 +85,13 @@ internal static class TopfSpec
             draft.Output.Note("no patch sets hostnames, and a node's name becomes its hostname: compare them with 'talosctl get hostname'");
         }
 
-        var stanza = Tree.Map(
-            ("name", Tree.Text(name)),
-            ("address", Tree.Text(node.Entry.Text("ip") ?? node.Host)),
-            ("role", Tree.Text(node.IsControlPlane ? "controlplane" : "worker")),
+        var stanza = YamlBuilder.Map(
+            ("name", YamlBuilder.Text(name)),
+            ("address", YamlBuilder.Text(node.Entry.Text("ip") ?? node.Host)),
+            ("role", YamlBuilder.Text(node.IsControlPlane ? "controlplane" : "worker")),
             ("install", ToolInstall.Write(name, node.Patches, draft)),
             ("talos", image.Write(nodeVersion == clusterVersion ? null : nodeVersion)),
-            ("patches", listed.Count == 0 ? null : Tree.Texts(listed))
+            ("patches", listed.Count == 0 ? null : YamlBuilder.Texts(listed))
         );
         // Only templates use 'data', and an image in a patch overrides the other keys.
         node.Entry.Ignore("data", "factory", "platform", "secureboot", "schematicId");

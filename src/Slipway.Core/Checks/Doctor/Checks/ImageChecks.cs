@@ -78,8 +78,8 @@ internal static class ImageChecks
 
         var (harm, isFatal) = driver.Otherwise switch
         {
-            WithoutFirmware.NoLink => ("has no link", true),
-            WithoutFirmware.SafeMode => ("has one queue and no XDP", subject.IsValidator || subject.WantsXdp),
+            MissingFirmwareEffect.NoLink => ("has no link", true),
+            MissingFirmwareEffect.SafeMode => ("has one queue and no XDP", subject.IsValidator || subject.WantsXdp),
             _ => ("may have an unstable link", false),
         };
         var image = subject.Image;

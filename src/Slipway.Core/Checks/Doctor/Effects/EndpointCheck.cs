@@ -57,29 +57,27 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             return Verdict.Skipped($"the endpoint is the address of {skipped.Name}, which is skipped");
         }
 
-        var silence = EndpointSilence.From(desired.Spec.Endpoint, error);
+        var silence = EndpointOutage.From(desired.Spec.Endpoint, error);
         var observed = latest.Snapshot();
         return Judge(silence, observed) switch
         {
             null => Verdict.Waiting(silence.Reason),
             { Outcome: Outcome.Warning } verdict => Verdict.Skipped($"unknown: {verdict.Reason}"),
             // Fail immediately: waiting does not help if no machine has the address or will get it.
-            { } verdict when silence.Kind == SilenceKind.Vacant && UnassignedEndpoint.Find(desired, observed) is not null => Verdict.Failed(
-                $"{verdict.Reason}; {verdict.Fix}",
-                cause: FailureReason.Unfit
-            ) with
-            {
-                Step = verdict.Step,
-            },
+            { } verdict when silence.Kind == EndpointOutageKind.Vacant && UnassignedEndpoint.Find(desired, observed) is not null =>
+                Verdict.Failed($"{verdict.Reason}; {verdict.Fix}", cause: FailureReason.Unfit) with
+                {
+                    Step = verdict.Step,
+                },
             { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}") with { Step = verdict.Step?.UnlessOnlyText() },
         };
     }
 
     /// <returns>Null when the control planes are unreachable too, so the endpoint may not be the cause.</returns>
-    private Verdict? Judge(EndpointSilence silence, ObservedState observed)
+    private Verdict? Judge(EndpointOutage silence, ObservedState observed)
     {
         var expected = $"a response from {desired.Spec.Endpoint.Authority}";
-        if (silence.Kind != SilenceKind.Refused && FindHolder(observed) is { } holder && observed.Cluster.ApiReady)
+        if (silence.Kind != EndpointOutageKind.Refused && FindHolder(observed) is { } holder && observed.Cluster.ApiReady)
         {
             return Verdict.Warn(
                 expected,
@@ -88,10 +86,10 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             );
         }
 
-        if (silence.Kind != SilenceKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
+        if (silence.Kind != EndpointOutageKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
         {
             // A load balancer may drop packets until it has a backend.
-            return observed.Cluster.ApiReady || (silence.Kind == SilenceKind.Vacant && free.IsOnLink)
+            return observed.Cluster.ApiReady || (silence.Kind == EndpointOutageKind.Vacant && free.IsOnLink)
                 ? Verdict.FailWithStep(expected, free.Cause, free.SuggestFix(desired.Spec, observed))
                 : Verdict.Warn(expected, free.Cause, free.Fix);
         }

@@ -36,7 +36,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// The time since the network policies last changed; null if unlimited. Older flows do not count towards the coverage, because the
     /// current policies did not evaluate them.
     /// </summary>
-    internal FlowReach? Judged { get; init; }
+    internal FlowTimeLimit? Judged { get; init; }
 
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +85,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         if (source == FlowCoverage.Buffer && reach is null && status.Value?.Buffer is { IsFull: true })
         {
             var why = logged is null ? "Cilium's values keep no complete flow log" : $"the flow log cannot be read: {logged.Problem}";
-            reach = new FlowReach(await MeasureBufferAsync(agent, cancellationToken), $"Hubble's buffer holds no more, and {why}");
+            reach = new FlowTimeLimit(await MeasureBufferAsync(agent, cancellationToken), $"Hubble's buffer holds no more, and {why}");
         }
 
         var answers = new FlowAnswers(
@@ -121,7 +121,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
             log = new FlowLog([.. page.Log.Flows, .. log.Flows], log.Lost + page.Log.Lost, log.DamagedLines + page.Log.DamagedLines);
         }
 
-        FlowReach? reach = page.End switch
+        FlowTimeLimit? reach = page.End switch
         {
             null => new(TimeSpan.Zero, "the response from the flow log was truncated"),
             { } end when page.IsFull => new(
@@ -154,7 +154,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 
         var reach =
             log.Flows.Count >= MaxFlows
-                ? new FlowReach(log.Flows[^1].Time - log.Flows[0].Time, $"only the last {MaxFlows} refused packets were read")
+                ? new FlowTimeLimit(log.Flows[^1].Time - log.Flows[0].Time, $"only the last {MaxFlows} refused packets were read")
                 : null;
         return new(answer.Command, new Reading(FlowCoverage.Buffer, log, reach));
     }
@@ -186,7 +186,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         return fresh;
     }
 
-    private sealed record Reading(string Source, FlowLog Log, FlowReach? Reach);
+    private sealed record Reading(string Source, FlowLog Log, FlowTimeLimit? Reach);
 
     /// <param name="Flows">The node's flows; null if the node did not respond.</param>
     private sealed record NodeFlows(string Node, IReadOnlyList<Flow>? Flows, IReadOnlyList<FlowGap> Gaps, FlowCoverage? Coverage = null);

@@ -7,14 +7,14 @@ namespace Slipway.Core.Flows.Effects;
 internal static class PolicyAge
 {
     /// <returns>The time since the last change of any of the policies; null when the spec has none.</returns>
-    public static async Task<FlowReach?> FindAsync(
+    public static async Task<FlowTimeLimit?> FindAsync(
         ICluster kubernetes,
         IEnumerable<Manifest> policies,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var ages = new List<FlowReach>();
+        var ages = new List<FlowTimeLimit>();
         foreach (var policy in policies)
         {
             ages.Add(Judge(policy.Id, await kubernetes.GetAsync(policy.Id, cancellationToken), time.GetUtcNow()));
@@ -27,7 +27,7 @@ internal static class PolicyAge
     /// Computes a policy's age from managedFields, where the API server records each manager's last change. Cilium writes only the status,
     /// which is ignored.
     /// </summary>
-    public static FlowReach Judge(ManifestId id, JsonObject? live, DateTimeOffset now)
+    public static FlowTimeLimit Judge(ManifestId id, JsonObject? live, DateTimeOffset now)
     {
         if (live is null)
         {

@@ -61,11 +61,11 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         var status = await queries.RunAsync(AgentQuestions.Status, ParseStatus, cancellationToken);
         var health = await queries.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken);
         var statusLines = status.Value is { } report
-            ? AgentCondition.Judge(node, report.Status, values, report.Ipam)
+            ? AgentStatusChecks.Judge(node, report.Status, values, report.Ipam)
             : [NoResponse("cilium.status", node, status.Problem)];
         var healthProblem = health.Problem ?? "the agent has not probed any node yet";
         var healthLine = health.Value is { Count: > 0 } probes
-            ? AgentCondition.Judge(node, probes)
+            ? AgentStatusChecks.Judge(node, probes)
             : NoResponse("cilium.reach", node, healthProblem);
         return [.. statusLines, healthLine];
     }

@@ -34,7 +34,7 @@ internal static class SecurityCriteria
 
     private static IEnumerable<Proof> JudgeInForce(ClusterAnswers answers)
     {
-        var guarded = GuardedNodes.Find(answers.Desired).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var guarded = HostPolicyNodes.Find(answers.Desired).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var audit = CiliumPlanner.IsAudit(answers.Desired.CiliumValues);
         return guarded.Count == 0
             ? [NothingToGuard(answers)]
@@ -45,7 +45,7 @@ internal static class SecurityCriteria
         Proof.PerNode(
             nodes,
             node => node.Host,
-            (node, endpoints) => HostPolicyJudge.Judge(endpoints, audit, GuardedNodes.PoliciesOf(answers.Desired, node.Node))
+            (node, endpoints) => HostPolicyJudge.Judge(endpoints, audit, HostPolicyNodes.PoliciesOf(answers.Desired, node.Node))
         );
 
     private static IEnumerable<Proof> JudgeBlocking(ClusterAnswers answers)

@@ -58,7 +58,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     private IEnumerable<Condition> Create(Func<DesiredState> expected)
     {
         var state = expected();
-        var guarded = GuardedNodes.Find(state);
+        var guarded = HostPolicyNodes.Find(state);
         if (guarded.Count > 0)
         {
             var nodes = guarded.Count > Named ? $"{guarded.Count} nodes" : string.Join(", ", guarded.Select(node => node.Name));
@@ -99,14 +99,14 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
         }
 
         var audit = CiliumPlanner.IsAudit(expected.CiliumValues);
-        var agents = await new AgentPods(kubernetes, latest).FindAsync(GuardedNodes.Find(expected), cancellationToken);
+        var agents = await new AgentPods(kubernetes, latest).FindAsync(HostPolicyNodes.Find(expected), cancellationToken);
         var open = await InParallel.SelectAsync(
             agents,
             async (pair, token) =>
             {
                 // A run for selected nodes does not end 'slipway policy audit', so expect audit mode on those nodes.
                 var counts = audit || (desired.Scope is not null && latest.Cluster.SwitchedToAudit.Contains(pair.Node.Name));
-                var wanted = GuardedNodes.PoliciesOf(expected, pair.Node.Name);
+                var wanted = HostPolicyNodes.PoliciesOf(expected, pair.Node.Name);
                 var proof = Proof.From(await pair.Agent.AskHostAsync(token), host => HostPolicyJudge.Judge(host, counts, wanted));
                 return proof.Outcome == EvidenceOutcome.Proven ? null : ((string Node, string Why)?)(pair.Node.Name, proof.Value);
             },

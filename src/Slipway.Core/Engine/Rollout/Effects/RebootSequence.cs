@@ -50,7 +50,7 @@ internal sealed class RebootSequence(
     /// <param name="guardsEtcd">False while the run is still creating the cluster.</param>
     /// <param name="stopBeforeDrain">Cancels only the steps before the drain, so that no node is left half drained.</param>
     public async Task RunAsync(
-        RolloutTurn turn,
+        NodeRolloutStep turn,
         NodeObservation before,
         NodeChange change,
         bool guardsEtcd,
@@ -304,7 +304,7 @@ internal sealed class RebootSequence(
     private static bool IsUp(NodeObservation seen) => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running or NodeStage.Booting };
 
     /// <summary>The change, and the state of the node before it.</summary>
-    private sealed record Reboot(RolloutTurn Turn, NodeObservation Before, NodeChange Change)
+    private sealed record Reboot(NodeRolloutStep Turn, NodeObservation Before, NodeChange Change)
     {
         public NodeSpec Node => Turn.Node;
 

@@ -46,7 +46,7 @@ internal sealed class Rollout(
     public async Task RunAsync(IReadOnlyList<PlannedAction> actions, INodeChanger changer, CancellationToken cancellationToken)
     {
         var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
-        var all = actions.Select(action => new RolloutTurn(nodes[action.Target], action)).ToList();
+        var all = actions.Select(action => new NodeRolloutStep(nodes[action.Target], action)).ToList();
         if (all.TrueForAll(turn => turn.IsUpgrade) && EtcdBootstrap.IsCreatedByThisRun(desired.Spec, latest.Local, latest.Blank))
         {
             // A cluster that this run is still creating has no workloads to protect.
@@ -76,12 +76,12 @@ internal sealed class Rollout(
         using var late = effects.UntilStopped(cancellationToken);
         await validators.AwaitLateAsync(late.Token);
 
-        (List<RolloutTurn> Canary, List<RolloutTurn> Others) SplitOffCanary(List<RolloutTurn> turns) =>
+        (List<NodeRolloutStep> Canary, List<NodeRolloutStep> Others) SplitOffCanary(List<NodeRolloutStep> turns) =>
             turns.Find(turn => changer.GoesAhead(turn.Node, turn.Action)) is { } first
                 ? ([first], turns.FindAll(turn => turn != first))
                 : ([], turns);
 
-        Task ChangeAllAsync(IEnumerable<RolloutTurn> turns, int maxAtOnce, bool guardsEtcd = true) =>
+        Task ChangeAllAsync(IEnumerable<NodeRolloutStep> turns, int maxAtOnce, bool guardsEtcd = true) =>
             Parallel.ForEachAsync(
                 turns,
                 new ParallelOptions { MaxDegreeOfParallelism = maxAtOnce, CancellationToken = cancellationToken },
@@ -98,7 +98,7 @@ internal sealed class Rollout(
         reboots.AwaitSettledAsync(node, cancellationToken);
 
     /// <summary>Checks all nodes that will reboot before any is touched, and finishes the nodes that an earlier run took down.</summary>
-    private async Task CheckBeforeRebootsAsync(List<RolloutTurn> turns, CancellationToken cancellationToken)
+    private async Task CheckBeforeRebootsAsync(List<NodeRolloutStep> turns, CancellationToken cancellationToken)
     {
         await drain.CheckAsync([.. turns.Where(turn => !turn.DrainsItself(latest)).Select(turn => turn.Node)], cancellationToken);
         var nodes = turns.ConvertAll(turn => turn.Node);
@@ -115,7 +115,7 @@ internal sealed class Rollout(
     /// Also cancelled when another node fails or the run must stop. It applies only until the drain, so no node is left half drained.
     /// </param>
     private async Task ChangeAsync(
-        RolloutTurn turn,
+        NodeRolloutStep turn,
         INodeChanger changer,
         bool guardsEtcd,
         CancellationToken stopBeforeDrain,
@@ -163,9 +163,9 @@ internal sealed class Rollout(
         }
     }
 
-    private async Task<List<RolloutTurn>> OrderValidatorsAsync(IEnumerable<RolloutTurn> turns, CancellationToken cancellationToken)
+    private async Task<List<NodeRolloutStep>> OrderValidatorsAsync(IEnumerable<NodeRolloutStep> turns, CancellationToken cancellationToken)
     {
-        List<(RolloutTurn Turn, ValidatorRank Rank)> ranked = [];
+        List<(NodeRolloutStep Turn, ValidatorRank Rank)> ranked = [];
         foreach (var turn in turns)
         {
             var isInterrupted = latest.Cluster.NodeFor(turn.Node) is { IsCordonedByUs: true };
@@ -194,14 +194,14 @@ internal sealed class Rollout(
     /// True if etcd must be saved before this action. A plain reboot needs a snapshot only if etcd is running, so that a node with a broken
     /// etcd can still be rebooted.
     /// </summary>
-    private async ValueTask<bool> NeedsSnapshotAsync(RolloutTurn turn, CancellationToken cancellationToken) =>
+    private async ValueTask<bool> NeedsSnapshotAsync(NodeRolloutStep turn, CancellationToken cancellationToken) =>
         turn.Action.Kind == ActionKind.Execute
             ? await quorum.RunsEtcdAsync(turn.Node, cancellationToken)
             : turn.Action.Cost != ActionCost.Install;
 }
 
 /// <summary>One node of a <see cref="Rollout"/>, with its action.</summary>
-internal sealed record RolloutTurn(NodeSpec Node, PlannedAction Action)
+internal sealed record NodeRolloutStep(NodeSpec Node, PlannedAction Action)
 {
     public bool IsUpgrade => Action.Cost == ActionCost.Upgrade;
 

@@ -4,7 +4,9 @@ namespace Slipway.Core.Daemon.Effects;
 /// One round of repairs by the leader. Before each change, it checks that this daemon is still the leader, saves the journal, and refuses
 /// to take down the node that this daemon runs on.
 /// </summary>
-internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns stored, OwnNode own, TimeProvider time) : ILeader, IDisposable
+internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns stored, DaemonHostNode own, TimeProvider time)
+    : ILeader,
+        IDisposable
 {
     /// <summary>
     /// With two seconds between attempts, this allows about a minute: enough for an API server to restart after its control plane got a new

@@ -58,17 +58,17 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     public string? FindHold(ClusterSpec spec, PlannedAction action) =>
         FindMissingArchive(spec, action) is { } archive
             ? $"this daemon does not have the installer archive {Path.GetFileName(archive)}; run 'slipway up' where it is"
-            : new OwnNode(spec, runsOn).FindHold(action, State.Standby);
+            : new DaemonHostNode(spec, runsOn).FindHold(action, State.Standby);
 
     /// <summary>True if this daemon runs on a node that is not in the spec. It then performs no reboot or upgrade.</summary>
-    public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new OwnNode(spec, runsOn).IsKnown;
+    public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new DaemonHostNode(spec, runsOn).IsKnown;
 
     /// <summary>
     /// True if handing the leadership to another replica could help. False if that replica would be unable to perform the same actions, so
     /// that the two would hand over to each other forever.
     /// </summary>
     public bool CanHandOverHelp(ClusterSpec spec, Plan pending) =>
-        new OwnNode(spec, runsOn).IsKnown && pending.Actions.All(action => FindMissingArchive(spec, action) is null);
+        new DaemonHostNode(spec, runsOn).IsKnown && pending.Actions.All(action => FindMissingArchive(spec, action) is null);
 
     /// <summary>Runs <paramref name="repair"/> if this daemon is the leader, and stores its runs in the cluster.</summary>
     public async Task RunAsync(OperationRunner runner, Func<OperationRunner, Task> repair, CancellationToken cancellationToken)
@@ -92,7 +92,7 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
                 _fetchedForTerm = term;
             }
 
-            using var round = new LeaderRound(_election.Me, term, stored, new OwnNode(runner.Desired.Spec, runsOn), time);
+            using var round = new LeaderRound(_election.Me, term, stored, new DaemonHostNode(runner.Desired.Spec, runsOn), time);
             try
             {
                 await repair(runner with { Ports = runner.Ports with { Leader = round } });

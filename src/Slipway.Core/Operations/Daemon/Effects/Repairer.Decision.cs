@@ -119,14 +119,14 @@ public sealed partial class Repairer
         return isActive ? RepairHistory.Review(record, review.Pending, review.Now) : record;
     }
 
-    private DueRun? DecideReinstall(Review review, BlankNodes blank, Reinstall.Prepared reinstall)
+    private DueRun? DecideReinstall(Review review, ReinstallScheduler blank, Reinstall.Prepared reinstall)
     {
         var isCoolingDown = review.Now < _cooldownEnds;
         Publish(blank.Into(review.CreateState() with { NextTry = isCoolingDown ? _cooldownEnds : null }));
         return isCoolingDown ? null : new DueRun(Propose(reinstall), reinstall);
     }
 
-    private DueRun? DecideRepair(Review review, BlankNodes blank)
+    private DueRun? DecideRepair(Review review, ReinstallScheduler blank)
     {
         var process = new DaemonProcess(_inForce, Hold, CanHandOver);
         var choice = new RepairChoice(review.Desired, review.Observed, review.Pending, review.Record, review.Now, process);

@@ -7,13 +7,18 @@ namespace Slipway.Core.Daemon;
 public sealed partial class Repairer
 {
     /// <summary>Publishes the plans that wait for approval, and finds a reinstall that may run.</summary>
-    private async Task<BlankNodes> ReviewBlankAsync(RunContext check, Review review, bool leads, CancellationToken cancellationToken)
+    private async Task<ReinstallScheduler> ReviewBlankAsync(
+        RunContext check,
+        Review review,
+        bool leads,
+        CancellationToken cancellationToken
+    )
     {
         var spec = check.Desired.Spec;
         var now = time.GetUtcNow();
         var blank = spec.Nodes.Where(node => check.Facts.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true).ToList();
         var reinstalls = await FindReinstallsAsync(check, review, blank, cancellationToken);
-        var nodes = new BlankNodes(reinstalls, review.Record, spec, now);
+        var nodes = new ReinstallScheduler(reinstalls, review.Record, spec, now);
         if (leads && check.Facts.Cluster.ApiReady && nodes.ChangesRecord)
         {
             try
@@ -22,7 +27,12 @@ public sealed partial class Repairer
             }
             catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
             {
-                return new BlankNodes([.. blank.Select(node => new Reinstall.Unseen(node.Name, error.Message))], review.Record, spec, now);
+                return new ReinstallScheduler(
+                    [.. blank.Select(node => new Reinstall.Unseen(node.Name, error.Message))],
+                    review.Record,
+                    spec,
+                    now
+                );
             }
         }
 

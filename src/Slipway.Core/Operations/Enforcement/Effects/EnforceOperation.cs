@@ -50,7 +50,7 @@ internal static class EnforceOperation
 
             // Enforcement must first be tested on a validator node. Otherwise a node that later gets a validator profile would enforce
             // untested policies.
-            if (edit is not null && GuardedNodes.Find(readOnly.Desired).Count == 0)
+            if (edit is not null && HostPolicyNodes.Find(readOnly.Desired).Count == 0)
             {
                 var profile = ValidatorNodes.SuggestProfile(readOnly.Desired.Spec);
                 throw CreateSpecError(

@@ -23,7 +23,7 @@ internal static class EnforcePhases
     {
         var release = readOnly.Facts.Cluster.Release ?? throw CreateUnknownModeError("the Cilium release could not be read");
         var auditing = await FindAuditingNodesAsync(readOnly, cancellationToken);
-        var guarded = GuardedNodes.Find(readOnly.Wanted).Intersect(FindReadyNodes(readOnly)).ToList();
+        var guarded = HostPolicyNodes.Find(readOnly.Wanted).Intersect(FindReadyNodes(readOnly)).ToList();
         var isReleaseInAudit = CiliumPlanner.IsAudit(release.Values);
         var tested = isReleaseInAudit ? guarded : guarded.FindAll(auditing.Contains);
         List<PhaseDefinition> phases = [];

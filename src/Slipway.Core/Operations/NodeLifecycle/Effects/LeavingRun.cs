@@ -199,7 +199,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         }
 
         StartMoment? moment = departure.IsDead || departure.SkipsDrain ? null : StartMoment.AfterDrain;
-        var refusal = await SuccessorCheck.For(readOnly).FindRefusalAsync(node, moment, cancellationToken);
+        var refusal = await NextPodCheck.For(readOnly).FindRefusalAsync(node, moment, cancellationToken);
         return refusal is null
             ? null
             : new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Step!);

@@ -31,6 +31,6 @@ public static class RebootOperation
         new(reboots.Plan, reboots.Phases)
         {
             Unchanged = "No node to reboot.",
-            Refusal = await SuccessorCheck.For(readOnly).FindRebootRefusalAsync(nodes, cancellationToken),
+            Refusal = await NextPodCheck.For(readOnly).FindRebootRefusalAsync(nodes, cancellationToken),
         };
 }

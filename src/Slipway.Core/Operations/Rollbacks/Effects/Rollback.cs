@@ -51,7 +51,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         var desired = RollbackTarget.Create(now, seen, former);
         var phases = CreatePhases(former, seen.Cluster.Release);
         await ThrowIfRefusedAsync(run, seen, former, cancellationToken);
-        await SuccessorCheck.For(run).CheckChangesAsync(desired, run.Facts.Snapshot(), cancellationToken);
+        await NextPodCheck.For(run).CheckChangesAsync(desired, run.Facts.Snapshot(), cancellationToken);
 
         var lasting = IrreversibleChanges.Find(
             now,

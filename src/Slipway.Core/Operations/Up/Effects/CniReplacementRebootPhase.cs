@@ -8,7 +8,7 @@ namespace Slipway.Core.Running;
 /// <summary>Reboots the nodes that have not booted since Cilium replaced flannel and kube-proxy.</summary>
 internal sealed class CniReplacementRebootPhase(
     Rollout rollout,
-    DownRequest request,
+    NodeShutdownRequest request,
     DataGuard guard,
     ITalosFleet fleet,
     ICluster kubernetes,
@@ -19,7 +19,7 @@ internal sealed class CniReplacementRebootPhase(
     public static CniReplacementRebootPhase For(RunContext run) =>
         new(
             Rollout.For(run, ValidatorGate.For(run)),
-            DownRequest.For(run),
+            NodeShutdownRequest.For(run),
             DataGuard.For(run),
             run.Ports.Fleet,
             run.Kubernetes,

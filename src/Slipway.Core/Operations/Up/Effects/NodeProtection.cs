@@ -30,7 +30,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     internal static async Task<IReadOnlyList<NodeProtection>> AskAsync(RunContext run, CancellationToken cancellationToken)
     {
         var spec = run.Wanted.Spec;
-        var guarded = GuardedNodes.Find(run.Wanted);
+        var guarded = HostPolicyNodes.Find(run.Wanted);
         var agents = run.Facts.Cluster.ApiReady ? await AgentPods.For(run).FindAsync(guarded, cancellationToken) : [];
         return await InParallel.SelectAsync(
             [.. run.Wanted.ActiveNodes.Where(node => guarded.Contains(node) || ValidatorNodes.Contains(node))],

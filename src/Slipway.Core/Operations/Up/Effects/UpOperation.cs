@@ -58,7 +58,7 @@ public static class UpOperation
     /// <summary>Creates the proposal for a plan that was made from the facts in <paramref name="readOnly"/>.</summary>
     internal static Proposal Propose(RunContext readOnly, Plan plan)
     {
-        SpecFaults.ThrowIfConcerned(readOnly.Wanted, readOnly.Facts.Snapshot());
+        SpecErrorRefusals.ThrowIfConcerned(readOnly.Wanted, readOnly.Facts.Snapshot());
         return new Proposal(plan, Phases)
         {
             Ending = RefusedPlan.FindEnding(readOnly, plan),

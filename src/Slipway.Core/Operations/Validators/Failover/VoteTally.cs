@@ -3,7 +3,7 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Failover;
 
 /// <summary>One client's view of the chain: the newest slot that it has replayed, and the validator's last vote.</summary>
-internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
+internal sealed record ClientSlotReading(long Slot, long LastVote, bool HasStake)
 {
     /// <summary>True if the client runs with the staked identity.</summary>
     public bool IsHolder { get; init; }
@@ -36,7 +36,7 @@ internal sealed class VoteTally
     private bool _hasLostPulse;
 
     /// <summary>The responses to the last poll, by node.</summary>
-    public IReadOnlyDictionary<string, Pulse> Pulses { get; private set; } = new Dictionary<string, Pulse>();
+    public IReadOnlyDictionary<string, ClientSlotReading> Pulses { get; private set; } = new Dictionary<string, ClientSlotReading>();
 
     /// <summary>True if the last poll showed a new, recent vote, and no replaying node reports missing votes.</summary>
     public bool HasNewVote { get; private set; }
@@ -71,7 +71,7 @@ internal sealed class VoteTally
     public bool Lags(string node) =>
         Pulses.TryGetValue(node, out var own) && _previousSlots.Values.Max(slot => (long?)slot) - own.Slot > CatchUp.HealthyBehind;
 
-    public void Add(IReadOnlyDictionary<string, Pulse> pulses)
+    public void Add(IReadOnlyDictionary<string, ClientSlotReading> pulses)
     {
         _previousSlots = _counts.ToDictionary(entry => entry.Key, entry => entry.Value.Pulse.Slot);
         var newestKnownVote = _counts.Values.Max(count => (long?)count.Pulse.LastVote);
@@ -100,7 +100,7 @@ internal sealed class VoteTally
     /// </summary>
     private bool ReplaysThePast(string node) => Pulses.Values.Any(other => other.LastVote > Pulses[node].Slot + (Limit / 2));
 
-    private long CountReplayedSlots(string node, Pulse pulse)
+    private long CountReplayedSlots(string node, ClientSlotReading pulse)
     {
         if (!_counts.TryGetValue(node, out var last))
         {
@@ -111,7 +111,7 @@ internal sealed class VoteTally
         return Math.Clamp(pulse.Slot - last.Pulse.Slot, 0, max);
     }
 
-    private static Count Advance(Count? last, Pulse pulse, long replayed, long replayedByFastest)
+    private static Count Advance(Count? last, ClientSlotReading pulse, long replayed, long replayedByFastest)
     {
         // Start counting only once the account has stake, because the validator then needs time for its first vote.
         if (!pulse.HasStake || last is { Pulse.HasStake: false })
@@ -136,5 +136,5 @@ internal sealed class VoteTally
     /// <param name="Replayed">The slots that the node replayed between its last two pulses, capped at the maximum for one poll.</param>
     /// <param name="WithoutVote">The slots that the node has replayed since it last saw a new vote.</param>
     /// <param name="Stalled">The slots that other nodes have replayed since this node last advanced.</param>
-    private sealed record Count(Pulse Pulse, long Replayed, long WithoutVote = 0, long Stalled = 0);
+    private sealed record Count(ClientSlotReading Pulse, long Replayed, long WithoutVote = 0, long Stalled = 0);
 }

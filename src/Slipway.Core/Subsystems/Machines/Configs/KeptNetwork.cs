@@ -86,7 +86,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     /// <summary>Builds Slipway's META key from the links that the key format supports, and reports the other links as a gap.</summary>
     private static KeptNetwork ForOwnKey(List<KeptLink> needed, NodeNetwork network, NodeObservation seen)
     {
-        var kept = needed.FindAll(link => NetworkKey.CanDescribe(link.Live, seen));
+        var kept = needed.FindAll(link => MetaNetworkWriter.CanDescribe(link.Live, seen));
         var lost = needed.Except(kept).Select(link => Clean(link.Live.Name)).ToList();
         var gap = lost.Count == 0 ? null : $"Slipway keeps only NICs, bonds and VLANs in META, and not {string.Join(", ", lost)}";
         if (kept.Count == 0)
@@ -96,7 +96,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
 
         var addresses = kept.SelectMany(link => Describe(link.Config)).ToList();
         return new(
-            Key: string.Join('\n', [Mark, .. addresses.Select(address => Holds + address), NetworkKey.Write(kept, network, seen)]),
+            Key: string.Join('\n', [Mark, .. addresses.Select(address => Holds + address), MetaNetworkWriter.Write(kept, network, seen)]),
             Summary: $"its network is written to META first, and stays until it is installed again: {string.Join(", ", addresses)}",
             Gap: gap
         );

@@ -48,14 +48,14 @@ internal sealed class LinkEditor
 
     /// <summary>Sets a link's MTU. Does nothing for a bond, a VLAN or a bond member that is not in the config.</summary>
     /// <param name="useDocument">Describe a NIC by a LinkConfig document instead of an item of machine.network.interfaces.</param>
-    public void SetMtu(string name, int mtu, bool useDocument) => FindOrAddLink(name, useDocument)?.Put("mtu", Tree.Number(mtu));
+    public void SetMtu(string name, int mtu, bool useDocument) => FindOrAddLink(name, useDocument)?.Put("mtu", YamlBuilder.Number(mtu));
 
     /// <summary>Writes 'up: true', which is the default, into the link's document.</summary>
     public void SetUpByDefault(string name)
     {
         if (FindLinkDocument(_documents, name) is { } document && document.Find("up") is null)
         {
-            document.Put("up", Tree.True);
+            document.Put("up", YamlBuilder.True);
         }
     }
 
@@ -126,8 +126,11 @@ internal sealed class LinkEditor
         var routes = item.Find("routes").Maps().ToList();
         if (addresses.Count > 0 && addresses.TrueForAll(address => Cidr.TryParse(address, out _)) && routes.TrueForAll(IsPlainRoute))
         {
-            document.Put("addresses", Tree.List(addresses.Select(address => Tree.Map(("address", Tree.Text(address))))));
-            document.Put("routes", Tree.List(routes.Select(ConvertRoute)));
+            document.Put(
+                "addresses",
+                YamlBuilder.List(addresses.Select(address => YamlBuilder.Map(("address", YamlBuilder.Text(address)))))
+            );
+            document.Put("routes", YamlBuilder.List(routes.Select(ConvertRoute)));
             item.Put("addresses", null);
             item.Put("routes", null);
         }
@@ -146,7 +149,10 @@ internal sealed class LinkEditor
     {
         var destination = route.Find("network").TextOrNothing();
         var isDefault = destination is "" or "0.0.0.0/0" or "::/0";
-        return Tree.Map(("destination", isDefault ? null : Tree.Text(destination)), ("gateway", route.Find("gateway")?.Copy()));
+        return YamlBuilder.Map(
+            ("destination", isDefault ? null : YamlBuilder.Text(destination)),
+            ("gateway", route.Find("gateway")?.Copy())
+        );
     }
 
     /// <summary>
@@ -156,7 +162,7 @@ internal sealed class LinkEditor
     /// </summary>
     private void AddDhcpDocument(string name, bool replacesItem)
     {
-        AddDocument("DHCPv4Config", name, ("clientIdentifier", replacesItem ? Tree.Text("none") : null));
+        AddDocument("DHCPv4Config", name, ("clientIdentifier", replacesItem ? YamlBuilder.Text("none") : null));
     }
 
     private YamlMappingNode? FindInterface(string name) =>
@@ -167,7 +173,7 @@ internal sealed class LinkEditor
 
     private YamlMappingNode AddInterface(LinkObservation nic)
     {
-        var item = Tree.Map(("interface", Tree.Text(nic.Name)), ("dhcp", HasLease(nic, Original) ? Tree.True : null));
+        var item = YamlBuilder.Map(("interface", YamlBuilder.Text(nic.Name)), ("dhcp", HasLease(nic, Original) ? YamlBuilder.True : null));
         SetInterfaces([.. _legacy.FindPath(Interfaces).Maps(), item]);
         return item;
     }
@@ -176,11 +182,11 @@ internal sealed class LinkEditor
     {
         var machine = _legacy.Find("machine") as YamlMappingNode ?? [];
         var network = machine.Find("network") as YamlMappingNode ?? [];
-        network.Put("interfaces", items.Count > 0 ? Tree.List(items) : null);
+        network.Put("interfaces", items.Count > 0 ? YamlBuilder.List(items) : null);
         machine.Put("network", network.Children.Count > 0 ? network : null);
     }
 
-    private YamlMappingNode AddLinkDocument(string name) => AddDocument("LinkConfig", name, ("up", Tree.True));
+    private YamlMappingNode AddLinkDocument(string name) => AddDocument("LinkConfig", name, ("up", YamlBuilder.True));
 
     /// <summary>Adds a document, or returns the existing one unchanged.</summary>
     private YamlMappingNode AddDocument(string kind, string name, (string Key, YamlNode? Value) setting)
@@ -188,7 +194,7 @@ internal sealed class LinkEditor
         var document = _documents.Find(other => other.Kind == kind && other.Name == name);
         if (document is null)
         {
-            document = new ConfigDocument(Tree.Document(kind, ("name", Tree.Text(name)), setting), "v1alpha1", kind, name);
+            document = new ConfigDocument(YamlBuilder.Document(kind, ("name", YamlBuilder.Text(name)), setting), "v1alpha1", kind, name);
             _documents.Add(document);
         }
 

@@ -58,17 +58,18 @@ public static class NetworkFirst
         if (MayMove(first.Settings.KubeletSubnets, wanted.KubeletSubnets, live.KubeletAddresses, first.KubeletAddresses))
         {
             var kubelet = documents.LastOrDefault(document => document.Kind == "KubeNodeConfig")?.Root;
-            Child(kubelet ?? Child(Child(legacy, "machine"), "kubelet"), "nodeIP").Put("validSubnets", Tree.Texts(wanted.KubeletSubnets));
+            Child(kubelet ?? Child(Child(legacy, "machine"), "kubelet"), "nodeIP")
+                .Put("validSubnets", YamlBuilder.Texts(wanted.KubeletSubnets));
         }
 
         if (MayMove(first.Settings.EtcdSubnets, wanted.EtcdSubnets, live.EtcdAddresses, first.EtcdAddresses))
         {
             var etcd = Child(Child(legacy, "cluster"), "etcd");
             etcd.Put("subnet", null);
-            etcd.Put("advertisedSubnets", Tree.Texts(wanted.EtcdSubnets));
+            etcd.Put("advertisedSubnets", YamlBuilder.Texts(wanted.EtcdSubnets));
             // etcd's listen addresses change only at boot. Keep the live value, so that the next plan still finds a difference and reboots
             // the node if this run is killed.
-            etcd.Put("listenSubnets", etcd.Find("listenSubnets") ?? Tree.Texts(["0.0.0.0/0", "::/0"]));
+            etcd.Put("listenSubnets", etcd.Find("listenSubnets") ?? YamlBuilder.Texts(["0.0.0.0/0", "::/0"]));
         }
 
         return MachineConfigText.Write(documents);

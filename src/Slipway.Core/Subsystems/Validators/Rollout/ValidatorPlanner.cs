@@ -102,7 +102,11 @@ internal static class ValidatorPlanner
 
     private static string[] DescribeRestart(ValidatorSpec validator) =>
         validator.Nodes.Count > 1
-            ? ["this node restarts while it is the spare, so the holder keeps voting; the run waits for it to catch up", GateTexts.Trial]
+            ?
+            [
+                "this node restarts while it is the spare, so the holder keeps voting; the run waits for it to catch up",
+                ValidatorGateMessages.Trial,
+            ]
             : ["the validator stops in a gap between its leader slots, and the run waits for it to catch up"];
 
     private static bool IsBeforeKubernetes(DesiredState desired, ObservedState observed) =>

@@ -11,36 +11,36 @@ internal static partial class KubeletHealthRules
     /// Classifies a failed command. The API server distinguishes these cases only in the message text. A dial error for any other port
     /// concerns a webhook, etcd or containerd.
     /// </summary>
-    public static KubeletSign Read(SlipwayException error) =>
+    public static KubeletReachability Read(SlipwayException error) =>
         error switch
         {
-            { Kind: ApiFault.CommandHangs } => KubeletSign.Answered,
-            { Reason: FailureReason.TimedOut } => KubeletSign.Missed,
-            _ when error.Message.Contains("container not found", StringComparison.Ordinal) => KubeletSign.Answered,
+            { Kind: ApiFault.CommandHangs } => KubeletReachability.Answered,
+            { Reason: FailureReason.TimedOut } => KubeletReachability.Missed,
+            _ when error.Message.Contains("container not found", StringComparison.Ordinal) => KubeletReachability.Answered,
 
             // Checked before dial errors, because some webhooks listen on the kubelet's port.
-            { Kind: ApiFault.WebhookDown } => KubeletSign.None,
-            _ when DialToKubelet().IsMatch(error.Message) => KubeletSign.Missed,
-            _ when error.Message.Contains("error dialing backend: ", StringComparison.Ordinal) => KubeletSign.HungUp,
-            _ => KubeletSign.None,
+            { Kind: ApiFault.WebhookDown } => KubeletReachability.None,
+            _ when DialToKubelet().IsMatch(error.Message) => KubeletReachability.Missed,
+            _ when error.Message.Contains("error dialing backend: ", StringComparison.Ordinal) => KubeletReachability.HungUp,
+            _ => KubeletReachability.None,
         };
 
     /// <param name="node">Null when Kubernetes has no such Node.</param>
     /// <returns>The reason why the node may fail to start or terminate a pod; null if there is none.</returns>
-    public static string? FindLoss(KubeletSign sign, string name, KubernetesNode? node) =>
+    public static string? FindLoss(KubeletReachability sign, string name, KubernetesNode? node) =>
         (sign, node) switch
         {
-            (KubeletSign.Answered, _) => null,
+            (KubeletReachability.Answered, _) => null,
             _ when IsUnheard(node) => DescribeUnheard(name),
             (_, { IsLost: true }) => $"{name} is not ready: {node.NotReadyReason?.TrimEnd('.')}",
-            (KubeletSign.Missed or KubeletSign.HungUp, _) => $"Kubernetes cannot reach the kubelet of {name} on port 10250",
+            (KubeletReachability.Missed or KubeletReachability.HungUp, _) => $"Kubernetes cannot reach the kubelet of {name} on port 10250",
             _ => null,
         };
 
     /// <summary>Decides whether a kubelet can be trusted to act on the deletion of a pod.</summary>
-    public static KubeletVerdict Decide(KubeletSign sign, string name, KubernetesNode? node, bool hasPodStarted, bool canFence)
+    public static KubeletVerdict Decide(KubeletReachability sign, string name, KubernetesNode? node, bool hasPodStarted, bool canFence)
     {
-        if (sign == KubeletSign.Answered)
+        if (sign == KubeletReachability.Answered)
         {
             return new KubeletVerdict.Trusted();
         }
@@ -55,7 +55,7 @@ internal static partial class KubeletHealthRules
         // Do not wait for a heartbeat if Kubernetes already reports the failure, or if the unreachable machine can be fenced, which is
         // faster.
         var isKnownDown = IsUnheard(node) || LacksRuntime(node);
-        var isFencingFaster = sign == KubeletSign.Missed && canFence;
+        var isFencingFaster = sign == KubeletReachability.Missed && canFence;
         return isKnownDown || isFencingFaster ? new KubeletVerdict.Lost(loss) : new KubeletVerdict.NeedsHeartbeat();
     }
 

@@ -82,7 +82,7 @@ public sealed class FailoverSafetyTests
         var validator = PairBench.Validator with { Failover = Enum.Parse<FailoverMode>(mode) };
         var last = new SwitchEntry(default, "w2", "w1", "test", "test") { IsFailover = hasOpenFailover };
         await new SwitchHistory(bench.Context.Kubernetes).AddAsync(validator, last, Cancel);
-        var watch = new RecordWatch(_ => { });
+        var watch = new HolderRecordRepairer(_ => { });
 
         for (var i = 0; i < observations; i++)
         {
@@ -281,7 +281,7 @@ public sealed class FailoverSafetyTests
             ConfirmAsync = _ => LogAsync("confirm"),
             CutPowerAsync = canFence ? (_, _, _) => LogAsync("fence") : null,
         };
-        HolderEnd? end = null;
+        TerminationOutcome? end = null;
 
         var error = await bench.TryAsync(async () => end = await ladder.EndAsync(pair, pair.On("w1")!, term: 5, rights, Cancel));
 

@@ -32,8 +32,8 @@ public sealed class VoteTallyTests
     {
         var tally = new VoteTally();
 
-        tally.Add(new Dictionary<string, Pulse> { ["w1"] = new(1000 - behind, 790, true), ["w2"] = new(1000, 990, true) });
-        tally.Add(new Dictionary<string, Pulse> { ["w1"] = new(1008 - behind, 798, true), ["w2"] = new(1200, 1190, true) });
+        tally.Add(new Dictionary<string, ClientSlotReading> { ["w1"] = new(1000 - behind, 790, true), ["w2"] = new(1000, 990, true) });
+        tally.Add(new Dictionary<string, ClientSlotReading> { ["w1"] = new(1008 - behind, 798, true), ["w2"] = new(1200, 1190, true) });
 
         Assert.Equal(lags, tally.Lags("w1"));
     }
@@ -99,8 +99,10 @@ public sealed class VoteTallyTests
     public void An_outage_lasts_while_the_chain_finalizes_without_a_vote(long slot, long final, long vote, bool hasStake, bool lasts) =>
         Assert.Equal(lasts, FailoverRule.Lasts(new(OutageKind.NoVotes, "w1", "w2", 1000), new(slot, slot, final, vote, hasStake), null));
 
-    private static Pulse Sees(long slot, long vote) => new(slot, vote, HasStake: true);
+    private static ClientSlotReading Sees(long slot, long vote) => new(slot, vote, HasStake: true);
 
-    private void Look(Pulse? holder, Pulse spare) =>
-        _tally.Add(holder is null ? new Dictionary<string, Pulse> { ["w2"] = spare } : new() { ["w1"] = holder, ["w2"] = spare });
+    private void Look(ClientSlotReading? holder, ClientSlotReading spare) =>
+        _tally.Add(
+            holder is null ? new Dictionary<string, ClientSlotReading> { ["w2"] = spare } : new() { ["w1"] = holder, ["w2"] = spare }
+        );
 }

@@ -182,7 +182,7 @@ public sealed class IdentityRulesTests
     {
         var pair = await ObserveAsync(situation);
         var memory = new SwitchMemory([], stuck: null, hung: null);
-        memory.NoteEnd(pair.On("w1")!, term: 1, HolderEnd.PodEnded);
+        memory.NoteEnd(pair.On("w1")!, term: 1, TerminationOutcome.PodEnded);
 
         memory.NoteObservation(pair, "w2");
 
@@ -207,7 +207,7 @@ public sealed class IdentityRulesTests
         var memory = new SwitchMemory([], stuck: null, hung: "w2");
         Assert.Equal(MemberState.Hung, memory.StateOf(pair, pair.On("w2"), "w2"));
 
-        memory.NoteEnd(pair.On("w2")!, term: 1, HolderEnd.Killed);
+        memory.NoteEnd(pair.On("w2")!, term: 1, TerminationOutcome.Killed);
         memory.NoteObservation(pair, "w2");
 
         Assert.Equal(MemberState.Starting, memory.StateOf(pair, pair.On("w2"), "w2"));
@@ -261,7 +261,9 @@ public sealed class IdentityRulesTests
         var tally = new VoteTally();
         foreach (var slot in slots)
         {
-            tally.Add(PairBench.Validator.Nodes.ToDictionary(node => node, _ => new Pulse(slot, LastVote: 1000, HasStake: true)));
+            tally.Add(
+                PairBench.Validator.Nodes.ToDictionary(node => node, _ => new ClientSlotReading(slot, LastVote: 1000, HasStake: true))
+            );
         }
 
         return tally;

@@ -177,7 +177,7 @@ public sealed class FlowCoverageTests : IDisposable
             },
         }.ToJsonString() + "\n";
 
-    private Task<GatheredFlows> ReadAsync(string? own = null, FlowReach? judged = null)
+    private Task<GatheredFlows> ReadAsync(string? own = null, FlowTimeLimit? judged = null)
     {
         var values = CiliumValues.For(own is null ? Clusters.Usual : Clusters.Usual.WithValues(own));
         return new FlowSource(_agent, ["w1"], TimeSpan.FromHours(1)) { Values = values, Judged = judged }.ReadAsync(

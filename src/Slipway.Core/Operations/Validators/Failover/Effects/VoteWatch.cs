@@ -51,7 +51,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
     /// <summary>Changes when a client stops responding, lags or returns, and when the votes stop or resume.</summary>
     public ClientHealth Health => new(_tally.Pulses.Keys.Count(node => !_tally.Lags(node)), _tally.IsSuspect);
 
-    private RecordWatch Records => field ??= new(_news.ReportAction);
+    private HolderRecordRepairer Records => field ??= new(_news.ReportAction);
 
     /// <summary>True if the last poll showed a new vote, and no stalled holder.</summary>
     private bool IsWorking => _tally.HasNewVote && !_tally.Pulses.Keys.Any(_tally.WasStalledHolder);
@@ -75,7 +75,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         if (pass.FailOverAsync is { } failOverAsync)
         {
             await FailOverAsync(failOverAsync, loop, cancellationToken);
-            return PulsePoll.FastInterval;
+            return ClientSlotPoller.FastInterval;
         }
 
         return pass.Pause;
@@ -105,11 +105,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         }
 
         return NeedsMorePulses(asked)
-            ? new(PulsePoll.FastInterval)
+            ? new(ClientSlotPoller.FastInterval)
             : await ObserveAndDecideAsync(validator, runner, sets, leads, cancellationToken);
     }
 
-    /// <inheritdoc cref="PulsePoll.RunAsync"/>
+    /// <inheritdoc cref="ClientSlotPoller.RunAsync"/>
     private async Task<List<StatefulSetView>?> PollAsync(
         ValidatorSpec validator,
         RunContext readOnly,
@@ -117,7 +117,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         CancellationToken cancellationToken
     )
     {
-        var poll = new PulsePoll(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
+        var poll = new ClientSlotPoller(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
         var began = new Moment(time);
         var sets = await poll.RunAsync(cancellationToken);
         TrackVotes(sets, began);
@@ -210,7 +210,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         if (pair is null)
         {
             _schedule.RequestObservation();
-            return new(PulsePoll.FastInterval);
+            return new(ClientSlotPoller.FastInterval);
         }
 
         _backoff.ResetIfNodeReturned(pair);
@@ -220,7 +220,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         if (hasBackoffEnded)
         {
             _schedule.RequestObservation();
-            return new(PulsePoll.FastInterval);
+            return new(ClientSlotPoller.FastInterval);
         }
 
         var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, ReportStep);

@@ -42,7 +42,7 @@ public static class ValidatorRestart
             {
                 Work = new("validator restart"),
             };
-            var successors = SuccessorCheck.For(readOnly);
+            var successors = NextPodCheck.For(readOnly);
             var refusals = await InParallel.SelectAsync(
                 validators,
                 (pair, token) => successors.FindRefusalAsync(pair.Node, StartMoment.Now, token),

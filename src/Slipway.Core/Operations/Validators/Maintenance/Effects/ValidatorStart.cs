@@ -12,8 +12,8 @@ internal sealed class ValidatorStart(
     ICluster kubernetes,
     PairAccess pairs,
     IdentitySwitch identities,
-    SuccessorFacts successors,
-    SuccessorCheck check,
+    NextPodFactsReader successors,
+    NextPodCheck check,
     ValidatorGate gate,
     LastingFaultDetector troubles,
     WorkPods pods,
@@ -26,8 +26,8 @@ internal sealed class ValidatorStart(
             run.Kubernetes,
             PairAccess.For(run),
             IdentitySwitch.For(run),
-            SuccessorFacts.For(run),
-            SuccessorCheck.For(run),
+            NextPodFactsReader.For(run),
+            NextPodCheck.For(run),
             ValidatorGate.For(run),
             LastingFaultDetector.For(run),
             WorkPods.For(run),
@@ -173,7 +173,7 @@ internal sealed class ValidatorStart(
         await clock.RetryUntilAsync(
             Options.Timeout,
             FindReasonAsync,
-            found => GateTexts.StaysBehind(node, Options.Timeout, found),
+            found => ValidatorGateMessages.StaysBehind(node, Options.Timeout, found),
             cancellationToken
         );
         return pair!;
@@ -191,7 +191,7 @@ internal sealed class ValidatorStart(
             var (trouble, asked) = await clock.AskAsync(() => troubles.FindAsync(node.Name, token));
             if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
             {
-                throw GateTexts.StaysDown(node, trouble);
+                throw ValidatorGateMessages.StaysDown(node, trouble);
             }
 
             log.ReportWait(node, "waiting until its pod runs", Options.Timeout);

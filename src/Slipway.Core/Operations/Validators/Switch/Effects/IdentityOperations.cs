@@ -22,14 +22,14 @@ internal static class IdentityOperations
                 PhaseIds.Identities,
                 title,
                 (_, _) => actions,
-                run => new OnePhase(KubernetesFacts.For(run), run.Effects, token => act(run, token))
+                run => new IdentityChangePhase(KubernetesFacts.For(run), run.Effects, token => act(run, token))
             )
         )
         {
             Begin = begin,
         };
 
-    private sealed class OnePhase(KubernetesFacts api, EffectRecorder effects, Func<CancellationToken, Task> act) : Phase
+    private sealed class IdentityChangePhase(KubernetesFacts api, EffectRecorder effects, Func<CancellationToken, Task> act) : Phase
     {
         public override Task ObserveAsync(CancellationToken cancellationToken) =>
             api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);

@@ -4,7 +4,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>Plans one 'slipway validator switch': observes the pair, chooses the target, and refuses an unsafe switch.</summary>
-/// <param name="to">The node from --to; null lets <see cref="DefaultTarget"/> choose.</param>
+/// <param name="to">The node from --to; null lets <see cref="SwitchTargetSelector"/> choose.</param>
 /// <param name="switchedOff">True if the operator has confirmed that the unreachable machines are powered off.</param>
 internal sealed class SwitchPlanner(
     ValidatorSpec validator,
@@ -15,7 +15,7 @@ internal sealed class SwitchPlanner(
     TalosProbes probes,
     PairAccess pairs,
     SwitchWaits waits,
-    DefaultTarget defaultTarget,
+    SwitchTargetSelector defaultTarget,
     RunClock clock
 )
 {
@@ -23,7 +23,14 @@ internal sealed class SwitchPlanner(
     {
         var pairs = PairAccess.For(run);
         var waits = new SwitchWaits(pairs, run.Kubernetes, run.Log, run.Clock);
-        var defaultTarget = new DefaultTarget(validator, pairs, waits, new SwitchHistory(run.Kubernetes), run.Folder, run.Ports.Time);
+        var defaultTarget = new SwitchTargetSelector(
+            validator,
+            pairs,
+            waits,
+            new SwitchHistory(run.Kubernetes),
+            run.Folder,
+            run.Ports.Time
+        );
         var probes = new TalosProbes(run.Wanted.Spec, run.Ports.Fleet, run.Clock.Time);
         return new(validator, to, switchedOff, run.Wanted, run.Facts, probes, pairs, waits, defaultTarget, run.Clock);
     }
@@ -227,7 +234,7 @@ internal sealed class SwitchPlanner(
             "Switch the identity",
             actions: hasNothingToDo ? [] : [new SwitchDescription(pair, request).CreateAction(clock.Options.Drain.RestartWindow)],
             act: (approvedRun, token) => IdentitySwitch.For(approvedRun).MoveAsync(request, token),
-            begin: effects => DefaultTarget.Remember(effects, request)
+            begin: effects => SwitchTargetSelector.Remember(effects, request)
         );
         return new Proposal(new Plan(phases.Plan(desired, facts.Snapshot()), []), phases)
         {

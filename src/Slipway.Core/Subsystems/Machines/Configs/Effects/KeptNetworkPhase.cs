@@ -7,7 +7,7 @@ namespace Slipway.Core.Configs.Effects;
 /// <summary>Deletes the <see cref="KeptNetwork"/> of nodes that have their config again.</summary>
 internal sealed class KeptNetworkPhase(
     Rollout rollout,
-    DownRequest request,
+    NodeShutdownRequest request,
     NodeWaiter waiter,
     DataGuard guard,
     ITalosFleet fleet,
@@ -19,7 +19,7 @@ internal sealed class KeptNetworkPhase(
     public static KeptNetworkPhase For(RunContext run) =>
         new(
             Rollout.For(run, ValidatorGate.For(run)),
-            DownRequest.For(run),
+            NodeShutdownRequest.For(run),
             NodeWaiter.For(run),
             DataGuard.For(run),
             run.Ports.Fleet,

@@ -41,7 +41,7 @@ public static class ConfigGenerator
     /// <summary>
     /// Creates the document that derives a hostname from the machine's identity. Rendering replaces it with the node's name.
     /// </summary>
-    internal static YamlMappingNode StableHostname() => Tree.Document("HostnameConfig", ("auto", "stable"));
+    internal static YamlMappingNode StableHostname() => YamlBuilder.Document("HostnameConfig", ("auto", "stable"));
 }
 
 /// <summary>Inputs for generating a base config; the same for all nodes of one role.</summary>

@@ -8,24 +8,24 @@ internal static class GeneratedParts
 {
     /// <summary>Writes a certificate and its key as base64-encoded PEM. Workers get an empty key.</summary>
     public static YamlMappingNode Certificate(PemPair pair, bool withKey) =>
-        Tree.Map(
-            ("crt", Tree.Text(SecretsYaml.Encode(pair.Certificate))),
-            ("key", Tree.Text(withKey ? SecretsYaml.Encode(pair.Key?.Reveal() ?? "") : ""))
+        YamlBuilder.Map(
+            ("crt", YamlBuilder.Text(SecretsYaml.Encode(pair.Certificate))),
+            ("key", YamlBuilder.Text(withKey ? SecretsYaml.Encode(pair.Key?.Reveal() ?? "") : ""))
         );
 
     /// <summary>Writes a certificate and its key as plain PEM, as the documents of Talos 1.14 expect.</summary>
     public static YamlMappingNode PlainCertificate(PemPair pair) =>
-        Tree.Map(("cert", Tree.Block(pair.Certificate)), ("key", Tree.Block(pair.Key?.Reveal() ?? "")));
+        YamlBuilder.Map(("cert", YamlBuilder.Block(pair.Certificate)), ("key", YamlBuilder.Block(pair.Key?.Reveal() ?? "")));
 
     /// <summary>
     /// Creates the Pod Security config, which enforces "baseline" and warns about "restricted" in all namespaces except kube-system.
     /// </summary>
     public static YamlMappingNode PodSecurity() =>
-        Tree.Map(
+        YamlBuilder.Map(
             ("apiVersion", "pod-security.admission.config.k8s.io/v1alpha1"),
             (
                 "defaults",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("audit", "restricted"),
                     ("audit-version", "latest"),
                     ("enforce", "baseline"),
@@ -36,11 +36,19 @@ internal static class GeneratedParts
             ),
             (
                 "exemptions",
-                Tree.Map(("namespaces", Tree.Texts(["kube-system"])), ("runtimeClasses", Tree.Texts([])), ("usernames", Tree.Texts([])))
+                YamlBuilder.Map(
+                    ("namespaces", YamlBuilder.Texts(["kube-system"])),
+                    ("runtimeClasses", YamlBuilder.Texts([])),
+                    ("usernames", YamlBuilder.Texts([]))
+                )
             ),
             ("kind", "PodSecurityConfiguration")
         );
 
     public static YamlMappingNode AuditPolicy() =>
-        Tree.Map(("apiVersion", "audit.k8s.io/v1"), ("kind", "Policy"), ("rules", Tree.List([Tree.Map(("level", "Metadata"))])));
+        YamlBuilder.Map(
+            ("apiVersion", "audit.k8s.io/v1"),
+            ("kind", "Policy"),
+            ("rules", YamlBuilder.List([YamlBuilder.Map(("level", "Metadata"))]))
+        );
 }

@@ -8,10 +8,10 @@ namespace Slipway.Core.Configs.Generation;
 internal static class LegacyConfigFormat
 {
     public static YamlMappingNode Main(GenerateRequest request, VersionContract contract) =>
-        Tree.Map(
+        YamlBuilder.Map(
             ("version", "v1alpha1"),
-            ("debug", Tree.False),
-            ("persist", Tree.True),
+            ("debug", YamlBuilder.False),
+            ("persist", YamlBuilder.True),
             ("machine", Machine(request, contract)),
             ("cluster", Cluster(request, contract))
         );
@@ -19,33 +19,33 @@ internal static class LegacyConfigFormat
     private static YamlMappingNode Machine(GenerateRequest request, VersionContract contract)
     {
         var controlPlane = request.Role == NodeRole.ControlPlane;
-        var featureFlag = contract.FeatureFlags ? Tree.True : null;
-        return Tree.Map(
+        var featureFlag = contract.FeatureFlags ? YamlBuilder.True : null;
+        return YamlBuilder.Map(
             ("type", controlPlane ? "controlplane" : "worker"),
             ("token", request.Secrets.TrustdToken.Reveal()),
             ("ca", GeneratedParts.Certificate(request.Secrets.Os, withKey: controlPlane)),
-            ("certSANs", Tree.Texts([])),
+            ("certSANs", YamlBuilder.Texts([])),
             (
                 "kubelet",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("image", Images.At(Images.Kubelet, request.Kubernetes)),
-                    ("defaultRuntimeSeccompProfileEnabled", Tree.True),
-                    ("disableManifestsDirectory", Tree.True)
+                    ("defaultRuntimeSeccompProfileEnabled", YamlBuilder.True),
+                    ("disableManifestsDirectory", YamlBuilder.True)
                 )
             ),
-            ("install", Tree.Map(("wipe", Tree.False), ("grubUseUKICmdline", contract.UkiCmdline ? Tree.True : null))),
+            ("install", YamlBuilder.Map(("wipe", YamlBuilder.False), ("grubUseUKICmdline", contract.UkiCmdline ? YamlBuilder.True : null))),
             (
                 "features",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("rbac", featureFlag),
                     ("stableHostname", featureFlag),
                     ("apidCheckExtKeyUsage", featureFlag),
-                    ("diskQuotaSupport", Tree.True),
-                    ("kubePrism", Tree.Map(("enabled", Tree.True), ("port", Tree.Number(7445)))),
-                    ("hostDNS", Tree.Map(("enabled", Tree.True), ("forwardKubeDNSToHost", Tree.True)))
+                    ("diskQuotaSupport", YamlBuilder.True),
+                    ("kubePrism", YamlBuilder.Map(("enabled", YamlBuilder.True), ("port", YamlBuilder.Number(7445)))),
+                    ("hostDNS", YamlBuilder.Map(("enabled", YamlBuilder.True), ("forwardKubeDNSToHost", YamlBuilder.True)))
                 )
             ),
-            ("nodeLabels", controlPlane ? Tree.Map(("node.kubernetes.io/exclude-from-external-load-balancers", "")) : null)
+            ("nodeLabels", controlPlane ? YamlBuilder.Map(("node.kubernetes.io/exclude-from-external-load-balancers", "")) : null)
         );
     }
 
@@ -56,30 +56,34 @@ internal static class LegacyConfigFormat
         {
             ("id", secrets.ClusterId),
             ("secret", secrets.ClusterSecret.Reveal()),
-            ("controlPlane", Tree.Map(("endpoint", KubernetesAccess.FormatEndpoint(request.Endpoint)))),
+            ("controlPlane", YamlBuilder.Map(("endpoint", KubernetesAccess.FormatEndpoint(request.Endpoint)))),
             ("clusterName", request.ClusterName),
             (
                 "network",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("dnsDomain", request.Network.DnsDomain),
-                    ("podSubnets", Tree.Texts(request.Network.PodCidrs)),
-                    ("serviceSubnets", Tree.Texts(request.Network.ServiceCidrs))
+                    ("podSubnets", YamlBuilder.Texts(request.Network.PodCidrs)),
+                    ("serviceSubnets", YamlBuilder.Texts(request.Network.ServiceCidrs))
                 )
             ),
             ("token", secrets.BootstrapToken.Reveal()),
         };
-        var discovery = Tree.Map(
-            ("enabled", Tree.True),
-            ("registries", Tree.Map(("kubernetes", Tree.Map(("disabled", Tree.True))), ("service", Tree.Map())))
+        var discovery = YamlBuilder.Map(
+            ("enabled", YamlBuilder.True),
+            ("registries", YamlBuilder.Map(("kubernetes", YamlBuilder.Map(("disabled", YamlBuilder.True))), ("service", YamlBuilder.Map())))
         );
         return request.Role == NodeRole.ControlPlane
-            ? Tree.Map([
+            ? YamlBuilder.Map([
                 .. everywhere,
                 .. ControlPlane(request, contract),
                 ("discovery", discovery),
-                ("etcd", Tree.Map(("ca", GeneratedParts.Certificate(secrets.Etcd, withKey: true)))),
+                ("etcd", YamlBuilder.Map(("ca", GeneratedParts.Certificate(secrets.Etcd, withKey: true)))),
             ])
-            : Tree.Map([.. everywhere, ("ca", GeneratedParts.Certificate(secrets.Kubernetes, withKey: false)), ("discovery", discovery)]);
+            : YamlBuilder.Map([
+                .. everywhere,
+                ("ca", GeneratedParts.Certificate(secrets.Kubernetes, withKey: false)),
+                ("discovery", discovery),
+            ]);
     }
 
     private static IEnumerable<(string, YamlNode?)> ControlPlane(GenerateRequest request, VersionContract contract)
@@ -87,24 +91,30 @@ internal static class LegacyConfigFormat
         var secrets = request.Secrets;
         yield return (
             "secretboxEncryptionSecret",
-            secrets.SecretboxEncryptionSecret?.Reveal() is { } secretbox ? Tree.Text(secretbox) : null
+            secrets.SecretboxEncryptionSecret?.Reveal() is { } secretbox ? YamlBuilder.Text(secretbox) : null
         );
-        yield return ("aescbcEncryptionSecret", secrets.AescbcEncryptionSecret?.Reveal() is { } aescbc ? Tree.Text(aescbc) : null);
+        yield return ("aescbcEncryptionSecret", secrets.AescbcEncryptionSecret?.Reveal() is { } aescbc ? YamlBuilder.Text(aescbc) : null);
         yield return ("ca", GeneratedParts.Certificate(secrets.Kubernetes, withKey: true));
         yield return ("aggregatorCA", GeneratedParts.Certificate(secrets.KubernetesAggregator, withKey: true));
-        yield return ("serviceAccount", Tree.Map(("key", Tree.Text(SecretsYaml.Encode(secrets.KubernetesServiceAccountKey.Reveal())))));
+        yield return (
+            "serviceAccount",
+            YamlBuilder.Map(("key", YamlBuilder.Text(SecretsYaml.Encode(secrets.KubernetesServiceAccountKey.Reveal()))))
+        );
         yield return (
             "apiServer",
-            Tree.Map(
+            YamlBuilder.Map(
                 ("image", Images.At(Images.ApiServer, request.Kubernetes)),
-                ("certSANs", contract.ApiServerExtras ? Tree.Texts([request.Endpoint.Host]) : null),
-                ("disablePodSecurityPolicy", contract.ApiServerExtras ? Tree.True : null),
-                ("admissionControl", Tree.List([Tree.Map(("name", "PodSecurity"), ("configuration", GeneratedParts.PodSecurity()))])),
+                ("certSANs", contract.ApiServerExtras ? YamlBuilder.Texts([request.Endpoint.Host]) : null),
+                ("disablePodSecurityPolicy", contract.ApiServerExtras ? YamlBuilder.True : null),
+                (
+                    "admissionControl",
+                    YamlBuilder.List([YamlBuilder.Map(("name", "PodSecurity"), ("configuration", GeneratedParts.PodSecurity()))])
+                ),
                 ("auditPolicy", GeneratedParts.AuditPolicy())
             )
         );
-        yield return ("controllerManager", Tree.Map(("image", Images.At(Images.ControllerManager, request.Kubernetes))));
-        yield return ("proxy", Tree.Map(("image", Images.At(Images.Proxy, request.Kubernetes))));
-        yield return ("scheduler", Tree.Map(("image", Images.At(Images.Scheduler, request.Kubernetes))));
+        yield return ("controllerManager", YamlBuilder.Map(("image", Images.At(Images.ControllerManager, request.Kubernetes))));
+        yield return ("proxy", YamlBuilder.Map(("image", Images.At(Images.Proxy, request.Kubernetes))));
+        yield return ("scheduler", YamlBuilder.Map(("image", Images.At(Images.Scheduler, request.Kubernetes))));
     }
 }

@@ -13,25 +13,25 @@ internal static class MultiDocumentConfigFormat
     {
         var secrets = request.Secrets;
         var controlPlane = request.Role == NodeRole.ControlPlane;
-        return Tree.Map(
+        return YamlBuilder.Map(
             ("version", "v1alpha1"),
-            ("debug", Tree.False),
-            ("persist", Tree.True),
+            ("debug", YamlBuilder.False),
+            ("persist", YamlBuilder.True),
             (
                 "machine",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("type", controlPlane ? "controlplane" : "worker"),
                     ("token", secrets.TrustdToken.Reveal()),
                     ("ca", GeneratedParts.Certificate(secrets.Os, withKey: controlPlane)),
-                    ("certSANs", Tree.Texts([])),
-                    ("features", Tree.Map(("diskQuotaSupport", Tree.True)))
+                    ("certSANs", YamlBuilder.Texts([])),
+                    ("features", YamlBuilder.Map(("diskQuotaSupport", YamlBuilder.True)))
                 )
             ),
             (
                 "cluster",
-                Tree.Map(
+                YamlBuilder.Map(
                     ("token", secrets.BootstrapToken.Reveal()),
-                    ("etcd", controlPlane ? Tree.Map(("ca", GeneratedParts.Certificate(secrets.Etcd, withKey: true))) : null)
+                    ("etcd", controlPlane ? YamlBuilder.Map(("ca", GeneratedParts.Certificate(secrets.Etcd, withKey: true))) : null)
                 )
             )
         );
@@ -41,106 +41,127 @@ internal static class MultiDocumentConfigFormat
     {
         var secrets = request.Secrets;
         var controlPlane = request.Role == NodeRole.ControlPlane;
-        yield return Tree.Document("DiscoveryServiceConfig", ("name", "default"), ("endpoint", "https://discovery.talos.dev/"));
-        yield return Tree.Document(
+        yield return YamlBuilder.Document("DiscoveryServiceConfig", ("name", "default"), ("endpoint", "https://discovery.talos.dev/"));
+        yield return YamlBuilder.Document(
             "DiscoveryIdentityConfig",
             ("clusterID", secrets.ClusterId),
             ("clusterSecret", secrets.ClusterSecret.Reveal())
         );
-        yield return Tree.Document("ResolverConfig", ("hostDNS", Tree.Map(("enabled", Tree.True), ("forwardKubeDNSToHost", Tree.True))));
-        yield return Tree.Document("VolumeConfig", ("name", "EPHEMERAL"), ("mount", Tree.Map(("secure", Tree.True))));
-        yield return Tree.Document("FilesystemTrimConfig", ("interval", "168h0m0s"));
-        yield return Tree.Document("SecurityProfileConfig", ("workloadIsolation", Tree.True));
+        yield return YamlBuilder.Document(
+            "ResolverConfig",
+            ("hostDNS", YamlBuilder.Map(("enabled", YamlBuilder.True), ("forwardKubeDNSToHost", YamlBuilder.True)))
+        );
+        yield return YamlBuilder.Document("VolumeConfig", ("name", "EPHEMERAL"), ("mount", YamlBuilder.Map(("secure", YamlBuilder.True))));
+        yield return YamlBuilder.Document("FilesystemTrimConfig", ("interval", "168h0m0s"));
+        yield return YamlBuilder.Document("SecurityProfileConfig", ("workloadIsolation", YamlBuilder.True));
         yield return ConfigGenerator.StableHostname();
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
             "KubeClusterConfig",
             ("clusterName", request.ClusterName),
             ("endpoint", KubernetesAccess.FormatEndpoint(request.Endpoint))
         );
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
             "KubeNodeConfig",
-            ("nodeIP", Tree.Map()),
+            ("nodeIP", YamlBuilder.Map()),
             (
                 "labels",
                 controlPlane
-                    ? Tree.Map(
+                    ? YamlBuilder.Map(
                         ("node-role.kubernetes.io/control-plane", ""),
                         ("node.kubernetes.io/exclude-from-external-load-balancers", "")
                     )
                     : null
             ),
-            ("taints", controlPlane ? Tree.Map(("node-role.kubernetes.io/control-plane", "NoSchedule")) : null)
+            ("taints", controlPlane ? YamlBuilder.Map(("node-role.kubernetes.io/control-plane", "NoSchedule")) : null)
         );
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
             "KubeletConfig",
             ("image", Images.At(Images.Kubelet, request.Kubernetes)),
-            ("config", Tree.Map()),
-            ("defaultRuntimeSeccompProfileEnabled", Tree.True)
+            ("config", YamlBuilder.Map()),
+            ("defaultRuntimeSeccompProfileEnabled", YamlBuilder.True)
         );
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
             "KubeNetworkConfig",
             ("dnsDomain", request.Network.DnsDomain),
-            ("podSubnets", Tree.Texts(request.Network.PodCidrs)),
-            ("serviceSubnets", Tree.Texts(request.Network.ServiceCidrs))
+            ("podSubnets", YamlBuilder.Texts(request.Network.PodCidrs)),
+            ("serviceSubnets", YamlBuilder.Texts(request.Network.ServiceCidrs))
         );
         // This is the only Kube*CA document that workers also get, but without the key.
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
             "KubeAPIServerCAConfig",
             controlPlane
                 ? ("issuingCA", GeneratedParts.PlainCertificate(secrets.Kubernetes))
-                : ("acceptedCAs", Tree.List([Tree.Block(secrets.Kubernetes.Certificate)]))
+                : ("acceptedCAs", YamlBuilder.List([YamlBuilder.Block(secrets.Kubernetes.Certificate)]))
         );
-        yield return Tree.Document("KubePrismConfig", ("port", Tree.Number(7445)));
+        yield return YamlBuilder.Document("KubePrismConfig", ("port", YamlBuilder.Number(7445)));
     }
 
     public static IEnumerable<YamlMappingNode> ForControlPlanes(GenerateRequest request)
     {
         var secrets = request.Secrets;
-        yield return Tree.Document("KubeAggregatorCAConfig", ("issuingCA", GeneratedParts.PlainCertificate(secrets.KubernetesAggregator)));
-        yield return Tree.Document("KubeAdmissionControlConfig", ("name", "PodSecurity"), ("configuration", GeneratedParts.PodSecurity()));
-        yield return Tree.Document("KubeAuditPolicyConfig", ("configuration", GeneratedParts.AuditPolicy()));
-        yield return Tree.Document(
+        yield return YamlBuilder.Document(
+            "KubeAggregatorCAConfig",
+            ("issuingCA", GeneratedParts.PlainCertificate(secrets.KubernetesAggregator))
+        );
+        yield return YamlBuilder.Document(
+            "KubeAdmissionControlConfig",
+            ("name", "PodSecurity"),
+            ("configuration", GeneratedParts.PodSecurity())
+        );
+        yield return YamlBuilder.Document("KubeAuditPolicyConfig", ("configuration", GeneratedParts.AuditPolicy()));
+        yield return YamlBuilder.Document(
             "KubeAuthenticationConfig",
             (
                 "configuration",
-                Tree.Map(
+                YamlBuilder.Map(
                     (
                         "anonymous",
-                        Tree.Map(
+                        YamlBuilder.Map(
                             (
                                 "conditions",
-                                Tree.List([Tree.Map(("path", "/livez")), Tree.Map(("path", "/readyz")), Tree.Map(("path", "/healthz"))])
+                                YamlBuilder.List([
+                                    YamlBuilder.Map(("path", "/livez")),
+                                    YamlBuilder.Map(("path", "/readyz")),
+                                    YamlBuilder.Map(("path", "/healthz")),
+                                ])
                             ),
-                            ("enabled", Tree.True)
+                            ("enabled", YamlBuilder.True)
                         )
                     ),
-                    ("jwt", Tree.Texts([]))
+                    ("jwt", YamlBuilder.Texts([]))
                 )
             )
         );
-        yield return Tree.Document("KubeAuthorizerConfig", ("name", "node"), ("type", "Node"));
-        yield return Tree.Document("KubeAuthorizerConfig", ("name", "rbac"), ("type", "RBAC"));
-        yield return Tree.Document("KubeEtcdEncryptionConfig", ("config", Encryption(request)));
-        yield return Tree.Document(
+        yield return YamlBuilder.Document("KubeAuthorizerConfig", ("name", "node"), ("type", "Node"));
+        yield return YamlBuilder.Document("KubeAuthorizerConfig", ("name", "rbac"), ("type", "RBAC"));
+        yield return YamlBuilder.Document("KubeEtcdEncryptionConfig", ("config", Encryption(request)));
+        yield return YamlBuilder.Document(
             "KubeServiceAccountConfig",
             (
                 "issuer",
-                Tree.Map(
-                    ("privateKey", Tree.Block(secrets.KubernetesServiceAccountKey.Reveal())),
+                YamlBuilder.Map(
+                    ("privateKey", YamlBuilder.Block(secrets.KubernetesServiceAccountKey.Reveal())),
                     ("issuerURL", KubernetesAccess.FormatEndpoint(request.Endpoint))
                 )
             )
         );
-        yield return Tree.Document("KubeAPIServerConfig", ("image", Images.At(Images.ApiServer, request.Kubernetes)));
-        yield return Tree.Document("KubeControllerManagerConfig", ("image", Images.At(Images.ControllerManager, request.Kubernetes)));
-        yield return Tree.Document(
+        yield return YamlBuilder.Document("KubeAPIServerConfig", ("image", Images.At(Images.ApiServer, request.Kubernetes)));
+        yield return YamlBuilder.Document(
+            "KubeControllerManagerConfig",
+            ("image", Images.At(Images.ControllerManager, request.Kubernetes))
+        );
+        yield return YamlBuilder.Document(
             "KubeSchedulerConfig",
             ("image", Images.At(Images.Scheduler, request.Kubernetes)),
-            ("config", Tree.Map())
+            ("config", YamlBuilder.Map())
         );
-        yield return Tree.Document("KubeProxyConfig", ("image", Images.At(Images.Proxy, request.Kubernetes)), ("config", Tree.Map()));
-        yield return Tree.Document("KubeFlannelCNIConfig", ("backendType", "vxlan"), ("backendPort", Tree.Number(4789)));
-        yield return Tree.Document("KubeCoreDNSConfig", ("enabled", Tree.True));
+        yield return YamlBuilder.Document(
+            "KubeProxyConfig",
+            ("image", Images.At(Images.Proxy, request.Kubernetes)),
+            ("config", YamlBuilder.Map())
+        );
+        yield return YamlBuilder.Document("KubeFlannelCNIConfig", ("backendType", "vxlan"), ("backendPort", YamlBuilder.Number(4789)));
+        yield return YamlBuilder.Document("KubeCoreDNSConfig", ("enabled", YamlBuilder.True));
     }
 
     /// <summary>
@@ -161,9 +182,18 @@ internal static class MultiDocumentConfigFormat
             providers.Add(Provider("aescbc", "key1", aescbc.Reveal()));
         }
 
-        return Tree.Map(("resources", Tree.List([Tree.Map(("providers", Tree.List(providers)), ("resources", Tree.Texts(["secrets"])))])));
+        return YamlBuilder.Map(
+            (
+                "resources",
+                YamlBuilder.List([
+                    YamlBuilder.Map(("providers", YamlBuilder.List(providers)), ("resources", YamlBuilder.Texts(["secrets"]))),
+                ])
+            )
+        );
 
         static YamlMappingNode Provider(string kind, string name, string secret) =>
-            Tree.Map((kind, Tree.Map(("keys", Tree.List([Tree.Map(("name", name), ("secret", Tree.Text(secret)))])))));
+            YamlBuilder.Map(
+                (kind, YamlBuilder.Map(("keys", YamlBuilder.List([YamlBuilder.Map(("name", name), ("secret", YamlBuilder.Text(secret)))]))))
+            );
     }
 }

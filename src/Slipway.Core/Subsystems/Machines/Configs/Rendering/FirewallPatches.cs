@@ -71,10 +71,10 @@ internal static class FirewallRuleBuilder
             "rpc-clients",
             Subnets([.. nodes, .. pods, .. spec.Policies.RpcClients.Contains(RpcClient.Operators) ? operators : []])
         );
-        yield return ("tunnel-ports", Tree.List(routing.OpenedPorts.Select(port => Tree.Number(port))));
+        yield return ("tunnel-ports", YamlBuilder.List(routing.OpenedPorts.Select(port => YamlBuilder.Number(port))));
         yield return ("everybody", Everybody(spec));
-        yield return ("gossip-ports", Tree.List(ValidatorTraffic.GossipOnTcp(spec.Policies).Select(Ports)));
-        yield return ("validator-ports", Tree.List(routing.WithoutTunnel(validator).Select(Ports)));
+        yield return ("gossip-ports", YamlBuilder.List(ValidatorTraffic.GossipOnTcp(spec.Policies).Select(Ports)));
+        yield return ("validator-ports", YamlBuilder.List(routing.WithoutTunnel(validator).Select(Ports)));
         yield return ("rpc-ports", Ports(spec.Policies.Rpc));
     }
 
@@ -85,10 +85,13 @@ internal static class FirewallRuleBuilder
     public static IEnumerable<YamlMappingNode> DnsForPool(ClusterSpec spec, NodeSpec node) =>
         TalosFirewall.IsOn(spec, node) && PodRanges.OutsideSpec(spec, PodRanges.For(spec)) is { Count: > 0 } pool
             ? ((string[])["udp", "tcp"]).Select(protocol =>
-                Tree.Document(
+                YamlBuilder.Document(
                     "NetworkRuleConfig",
-                    ("name", Tree.Text($"slipway-dns-{protocol}")),
-                    ("portSelector", Tree.Map(("ports", Tree.List([Tree.Number(53)])), ("protocol", Tree.Text(protocol)))),
+                    ("name", YamlBuilder.Text($"slipway-dns-{protocol}")),
+                    (
+                        "portSelector",
+                        YamlBuilder.Map(("ports", YamlBuilder.List([YamlBuilder.Number(53)])), ("protocol", YamlBuilder.Text(protocol)))
+                    ),
                     ("ingress", Subnets(pool))
                 )
             )
@@ -102,10 +105,13 @@ internal static class FirewallRuleBuilder
         spec.Daemon.InCluster && TalosFirewall.IsOn(spec, node)
             ?
             [
-                Tree.Document(
+                YamlBuilder.Document(
                     "NetworkRuleConfig",
-                    ("name", Tree.Text("slipway-daemon")),
-                    ("portSelector", Tree.Map(("ports", Tree.List([Tree.Number(50000)])), ("protocol", Tree.Text("tcp")))),
+                    ("name", YamlBuilder.Text("slipway-daemon")),
+                    (
+                        "portSelector",
+                        YamlBuilder.Map(("ports", YamlBuilder.List([YamlBuilder.Number(50000)])), ("protocol", YamlBuilder.Text("tcp")))
+                    ),
                     ("ingress", Subnets(PodRanges.For(spec)))
                 ),
             ]
@@ -126,10 +132,13 @@ internal static class FirewallRuleBuilder
         {
             if (ports.Count > 0)
             {
-                yield return Tree.Document(
+                yield return YamlBuilder.Document(
                     "NetworkRuleConfig",
-                    ("name", Tree.Text($"slipway-client-{protocol}")),
-                    ("portSelector", Tree.Map(("ports", Tree.List(ports.Select(Ports))), ("protocol", Tree.Text(protocol)))),
+                    ("name", YamlBuilder.Text($"slipway-client-{protocol}")),
+                    (
+                        "portSelector",
+                        YamlBuilder.Map(("ports", YamlBuilder.List(ports.Select(Ports))), ("protocol", YamlBuilder.Text(protocol)))
+                    ),
                     ("ingress", Everybody(spec))
                 );
             }
@@ -143,14 +152,14 @@ internal static class FirewallRuleBuilder
             : from opening in PortOpening.All(spec.Policies)
             where opening.Ports is not null
             group opening by (opening.Name, opening.Protocol) into rule
-            select Tree.Document(
+            select YamlBuilder.Document(
                 "NetworkRuleConfig",
-                ("name", Tree.Text($"{OpeningPolicies.Prefix}{rule.Key.Name}-{rule.Key.Protocol}")),
+                ("name", YamlBuilder.Text($"{OpeningPolicies.Prefix}{rule.Key.Name}-{rule.Key.Protocol}")),
                 (
                     "portSelector",
-                    Tree.Map(
-                        ("ports", Tree.List(Merge(rule.Select(opening => opening.Ports!)).Select(Ports))),
-                        ("protocol", Tree.Text(rule.Key.Protocol))
+                    YamlBuilder.Map(
+                        ("ports", YamlBuilder.List(Merge(rule.Select(opening => opening.Ports!)).Select(Ports))),
+                        ("protocol", YamlBuilder.Text(rule.Key.Protocol))
                     )
                 ),
                 ("ingress", Sources(spec, rule.First().From))
@@ -202,17 +211,18 @@ internal static class FirewallRuleBuilder
             .SelectMany(range => Cidrs.TryParse(range.Cidr, out var network) ? Cidrs.Without(network, kept) : [])
             .Distinct()
             .ToLookup(range => range.BaseAddress.AddressFamily);
-        return Tree.List([.. All("0.0.0.0/0", AddressFamily.InterNetwork), .. All("::/0", AddressFamily.InterNetworkV6)]);
+        return YamlBuilder.List([.. All("0.0.0.0/0", AddressFamily.InterNetwork), .. All("::/0", AddressFamily.InterNetworkV6)]);
 
         IEnumerable<YamlNode> All(string subnet, AddressFamily family) =>
             denied[family]
-                .Select(range => Tree.Text($"{range}"))
+                .Select(range => YamlBuilder.Text($"{range}"))
                 .DefaultIfEmpty(null)
-                .Select(except => Tree.Map(("subnet", Tree.Text(subnet)), ("except", except)));
+                .Select(except => YamlBuilder.Map(("subnet", YamlBuilder.Text(subnet)), ("except", except)));
     }
 
     private static YamlSequenceNode Subnets(IEnumerable<string> subnets) =>
-        Tree.List(subnets.Distinct(StringComparer.Ordinal).Select(subnet => Tree.Map(("subnet", Tree.Text(subnet)))));
+        YamlBuilder.List(subnets.Distinct(StringComparer.Ordinal).Select(subnet => YamlBuilder.Map(("subnet", YamlBuilder.Text(subnet)))));
 
-    private static YamlScalarNode Ports(PortRange ports) => ports.First == ports.Last ? Tree.Number(ports.First) : Tree.Text(ports.Text);
+    private static YamlScalarNode Ports(PortRange ports) =>
+        ports.First == ports.Last ? YamlBuilder.Number(ports.First) : YamlBuilder.Text(ports.Text);
 }

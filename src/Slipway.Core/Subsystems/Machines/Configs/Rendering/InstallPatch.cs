@@ -16,15 +16,15 @@ internal static class InstallPatch
         if (config.UsesDocuments(NodePatches.Documents, "machine.install"))
         {
             // Always set "wipe", because it defaults to true in this document.
-            yield return Tree.Document(
+            yield return YamlBuilder.Document(
                 "UnattendedInstallConfig",
-                ("reboot", Tree.True),
-                ("installer", Tree.Map(("image", Tree.Text(image)))),
+                ("reboot", YamlBuilder.True),
+                ("installer", YamlBuilder.Map(("image", YamlBuilder.Text(image)))),
                 (
                     "provisioning",
-                    Tree.Map(
-                        ("diskSelector", Tree.Map(("match", Tree.Text(Expression(install))))),
-                        ("wipe", install.Wipe ? Tree.True : Tree.False)
+                    YamlBuilder.Map(
+                        ("diskSelector", YamlBuilder.Map(("match", YamlBuilder.Text(Expression(install))))),
+                        ("wipe", install.Wipe ? YamlBuilder.True : YamlBuilder.False)
                     )
                 )
             );
@@ -33,13 +33,13 @@ internal static class InstallPatch
 
         foreach (var other in Others(config, install))
         {
-            yield return Machine((other, Tree.Map(("$patch", Tree.Text("delete")))));
+            yield return Machine((other, YamlBuilder.Map(("$patch", YamlBuilder.Text("delete")))));
         }
 
         yield return Machine(
-            install.Disk is { } disk ? ("disk", Tree.Text(disk)) : ("diskSelector", Selector(install)),
-            ("image", Tree.Text(image)),
-            ("wipe", install.Wipe ? Tree.True : Tree.False),
+            install.Disk is { } disk ? ("disk", YamlBuilder.Text(disk)) : ("diskSelector", Selector(install)),
+            ("image", YamlBuilder.Text(image)),
+            ("wipe", install.Wipe ? YamlBuilder.True : YamlBuilder.False),
             ("extraKernelArgs", KernelArguments(request))
         );
     }
@@ -71,16 +71,16 @@ internal static class InstallPatch
     private static YamlSequenceNode? KernelArguments(RenderRequest request) =>
         ArgumentPlaces.Find(request.Spec, request.Node) == ArgumentPlace.MachineConfig
         && NodeLayout.Create(request.Node).KernelArguments is { Count: > 0 } arguments
-            ? Tree.Texts(arguments)
+            ? YamlBuilder.Texts(arguments)
             : null;
 
     private static YamlMappingNode Machine(params IEnumerable<(string, YamlNode?)> fields) =>
-        Tree.Map(("machine", Tree.Map(("install", Tree.Map(fields)))));
+        YamlBuilder.Map(("machine", YamlBuilder.Map(("install", YamlBuilder.Map(fields)))));
 
     internal static YamlMappingNode Selector(InstallSpec install) =>
-        Tree.Map(
-            ("serial", install.Serial is { } serial ? Tree.Text(serial) : null),
-            ("wwid", install.Wwid is { } wwid ? Tree.Text(wwid) : null)
+        YamlBuilder.Map(
+            ("serial", install.Serial is { } serial ? YamlBuilder.Text(serial) : null),
+            ("wwid", install.Wwid is { } wwid ? YamlBuilder.Text(wwid) : null)
         );
 
     /// <summary>

@@ -51,19 +51,19 @@ internal static class LinkVariables
     /// <param name="classic">True for machine.network.interfaces, false for documents.</param>
     public static IEnumerable<(string Name, YamlNode Value)> Values(InterfaceSpec link, NetworkSpec network, bool classic)
     {
-        yield return ("interface", Tree.Text(link.Name));
-        yield return ("mtu", Tree.Number(link.Mtu ?? network.Mtu));
+        yield return ("interface", YamlBuilder.Text(link.Name));
+        yield return ("mtu", YamlBuilder.Number(link.Mtu ?? network.Mtu));
         yield return ("addresses", Addresses(link, classic));
         yield return ("routes", Routes(link, classic));
         if (network.VirtualIp is { } address)
         {
-            yield return ("virtual-ip", Tree.Text($"{address}"));
+            yield return ("virtual-ip", YamlBuilder.Text($"{address}"));
         }
 
         if (link.Vlan is { } vlan)
         {
-            yield return ("vlan", Tree.Number(vlan.Id));
-            yield return ("vlan-interface", Tree.Text(DeclaredNetwork.VlanName(link.Name, vlan.Id, classic)));
+            yield return ("vlan", YamlBuilder.Number(vlan.Id));
+            yield return ("vlan-interface", YamlBuilder.Text(DeclaredNetwork.VlanName(link.Name, vlan.Id, classic)));
             yield return ("vlan-addresses", Addresses(vlan, classic));
             yield return ("vlan-routes", Routes(vlan, classic));
         }
@@ -73,20 +73,20 @@ internal static class LinkVariables
             yield break;
         }
 
-        yield return ("bond-mode", Tree.Text(bond.Mode));
-        yield return ("bond-miimon", Tree.Number(bond.Miimon));
-        yield return ("bond-links", Tree.Texts(bond.Members.Select((member, index) => MemberName(link.Name, member, index))));
+        yield return ("bond-mode", YamlBuilder.Text(bond.Mode));
+        yield return ("bond-miimon", YamlBuilder.Number(bond.Miimon));
+        yield return ("bond-links", YamlBuilder.Texts(bond.Members.Select((member, index) => MemberName(link.Name, member, index))));
         // Talos accepts either names or selectors, but not both.
-        yield return ("bond-interfaces", Tree.Texts(link.Nics));
-        yield return ("bond-selectors", Tree.List(bond.Members.Where(member => member.Name is null).Select(Selector)));
+        yield return ("bond-interfaces", YamlBuilder.Texts(link.Nics));
+        yield return ("bond-selectors", YamlBuilder.List(bond.Members.Where(member => member.Name is null).Select(Selector)));
         if (bond.LacpRate is { } rate)
         {
-            yield return ("bond-lacp", Tree.Text(rate));
+            yield return ("bond-lacp", YamlBuilder.Text(rate));
         }
 
         if (bond.XmitHashPolicy is { } hash)
         {
-            yield return ("bond-hash", Tree.Text(hash));
+            yield return ("bond-hash", YamlBuilder.Text(hash));
         }
     }
 
@@ -94,21 +94,23 @@ internal static class LinkVariables
         (link.Bond?.Members ?? []).Select(
             (member, index) =>
                 (IEnumerable<(string, YamlNode)>)
-                    [("member", Tree.Text(MemberName(link.Name, member, index))), ("member-match", Tree.Text(Match(member)))]
+                    [("member", YamlBuilder.Text(MemberName(link.Name, member, index))), ("member-match", YamlBuilder.Text(Match(member)))]
         );
 
     private static string Addressing(ILinkAddressing link) => link.Addresses.Count == 0 ? "dhcp" : "static";
 
     private static YamlSequenceNode Addresses(ILinkAddressing link, bool classic) =>
-        classic ? Tree.Texts(link.Addresses) : Tree.List(link.Addresses.Select(address => Tree.Map(("address", Tree.Text(address)))));
+        classic
+            ? YamlBuilder.Texts(link.Addresses)
+            : YamlBuilder.List(link.Addresses.Select(address => YamlBuilder.Map(("address", YamlBuilder.Text(address)))));
 
     /// <summary>Writes the link's routes. In documents a default route has no destination, because they reject 0.0.0.0/0.</summary>
     private static YamlSequenceNode Routes(ILinkAddressing link, bool classic) =>
-        Tree.List(
+        YamlBuilder.List(
             DeclaredNetwork
                 .Routes(link)
                 .Select(route =>
-                    Tree.Map(
+                    YamlBuilder.Map(
                         (classic ? "network" : "destination", Optional(classic || !route.IsDefault ? $"{route.Destination}" : null)),
                         ("gateway", Optional(route.Gateway?.ToString()))
                     )
@@ -116,7 +118,7 @@ internal static class LinkVariables
         );
 
     private static YamlMappingNode Selector(BondMember member) =>
-        Tree.Map(("permanentAddr", Optional(member.Mac)), ("busPath", Optional(member.Pci)));
+        YamlBuilder.Map(("permanentAddr", Optional(member.Mac)), ("busPath", Optional(member.Pci)));
 
     private static string Match(BondMember member) =>
         member.Mac is { } mac ? $"mac(link.permanent_addr) == \"{mac}\"" : $"link.bus_path == \"{member.Pci}\"";
@@ -125,7 +127,7 @@ internal static class LinkVariables
     private static string MemberName(string bond, BondMember member, int index) =>
         member.Name ?? string.Create(CultureInfo.InvariantCulture, $"{bond}-{index}");
 
-    private static YamlScalarNode? Optional(string? text) => text is null ? null : Tree.Text(text);
+    private static YamlScalarNode? Optional(string? text) => text is null ? null : YamlBuilder.Text(text);
 
     private static string ClassifyLink(NodeSpec node, InterfaceSpec? link) =>
         link switch

@@ -34,50 +34,55 @@ internal static class NodePatches
     {
         if (!config.UsesDocuments(new ReleaseVersion(1, 12, 0), "machine.network.hostname", "machine.features.stableHostname"))
         {
-            yield return Tree.Map(("machine", Tree.Map(("network", Tree.Map(("hostname", Tree.Text(name)))))));
+            yield return YamlBuilder.Map(("machine", YamlBuilder.Map(("network", YamlBuilder.Map(("hostname", YamlBuilder.Text(name)))))));
             yield break;
         }
 
         // "auto: stable" conflicts with a hostname, and a merge cannot remove it, so delete the document first.
         if (config.Find("HostnameConfig", "auto") is not null)
         {
-            yield return Tree.Document("HostnameConfig", ("$patch", Tree.Text("delete")));
+            yield return YamlBuilder.Document("HostnameConfig", ("$patch", YamlBuilder.Text("delete")));
         }
 
-        yield return Tree.Document("HostnameConfig", ("hostname", Tree.Text(name)));
+        yield return YamlBuilder.Document("HostnameConfig", ("hostname", YamlBuilder.Text(name)));
     }
 
     /// <summary>Settings shared by all nodes: endpoint, names, address ranges, Kubernetes version.</summary>
     private static IEnumerable<YamlMappingNode> ClusterSettings(BaseConfig config, RenderRequest request)
     {
         var spec = request.Spec;
-        var names = Tree.Texts(new[] { spec.Endpoint.Host.Trim('[', ']'), request.Node.Address }.Distinct());
-        yield return Tree.Map(("machine", Tree.Map(("certSANs", names))));
+        var names = YamlBuilder.Texts(new[] { spec.Endpoint.Host.Trim('[', ']'), request.Node.Address }.Distinct());
+        yield return YamlBuilder.Map(("machine", YamlBuilder.Map(("certSANs", names))));
 
         yield return config.UsesDocuments(Documents, "cluster.clusterName", "cluster.controlPlane")
-            ? Tree.Document(
+            ? YamlBuilder.Document(
                 "KubeClusterConfig",
-                ("clusterName", Tree.Text(spec.Name)),
-                ("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))
+                ("clusterName", YamlBuilder.Text(spec.Name)),
+                ("endpoint", YamlBuilder.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))
             )
             : Cluster(
-                ("clusterName", Tree.Text(spec.Name)),
-                ("controlPlane", Tree.Map(("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))))
+                ("clusterName", YamlBuilder.Text(spec.Name)),
+                ("controlPlane", YamlBuilder.Map(("endpoint", YamlBuilder.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))))
             );
 
         (string, YamlNode?)[] network =
         [
-            ("dnsDomain", Tree.Text(spec.Network.DnsDomain)),
-            ("podSubnets", Tree.Texts(spec.Network.PodCidrs)),
-            ("serviceSubnets", Tree.Texts(spec.Network.ServiceCidrs)),
+            ("dnsDomain", YamlBuilder.Text(spec.Network.DnsDomain)),
+            ("podSubnets", YamlBuilder.Texts(spec.Network.PodCidrs)),
+            ("serviceSubnets", YamlBuilder.Texts(spec.Network.ServiceCidrs)),
         ];
         yield return config.UsesDocuments(Documents, "cluster.network")
-            ? Tree.Document("KubeNetworkConfig", network)
-            : Cluster(("network", Tree.Map(network)));
+            ? YamlBuilder.Document("KubeNetworkConfig", network)
+            : Cluster(("network", YamlBuilder.Map(network)));
 
         yield return config.UsesDocuments(Documents, "machine.kubelet")
-            ? Tree.Document("KubeletConfig", ("image", Image("KubeletConfig", "image", Images.Kubelet)))
-            : Tree.Map(("machine", Tree.Map(("kubelet", Tree.Map(("image", Image(Legacy, "machine.kubelet.image", Images.Kubelet)))))));
+            ? YamlBuilder.Document("KubeletConfig", ("image", Image("KubeletConfig", "image", Images.Kubelet)))
+            : YamlBuilder.Map(
+                (
+                    "machine",
+                    YamlBuilder.Map(("kubelet", YamlBuilder.Map(("image", Image(Legacy, "machine.kubelet.image", Images.Kubelet)))))
+                )
+            );
 
         if (request.Node.Role == NodeRole.Worker)
         {
@@ -90,15 +95,20 @@ internal static class NodePatches
 
         YamlMappingNode Part(string kind, string field, string repository, string? names14 = null, string? namesClassic = null) =>
             config.UsesDocuments(Documents, $"cluster.{field}")
-                ? Tree.Document(kind, [("image", Image(kind, "image", repository)), .. Names(names14)])
-                : Cluster((field, Tree.Map([("image", Image(Legacy, $"cluster.{field}.image", repository)), .. Names(namesClassic)])));
+                ? YamlBuilder.Document(kind, [("image", Image(kind, "image", repository)), .. Names(names14)])
+                : Cluster(
+                    (field, YamlBuilder.Map([("image", Image(Legacy, $"cluster.{field}.image", repository)), .. Names(namesClassic)]))
+                );
 
         IEnumerable<(string, YamlNode?)> Names(string? key) => key is null ? [] : [(key, names.Copy())];
 
         // Keep a registry mirror that the base config uses, and change only the tag.
         YamlScalarNode Image(string kind, string path, string repository) =>
-            Tree.Text(config.Text(kind, path) is { } there ? Images.Retag(there, spec.Kubernetes) : Images.At(repository, spec.Kubernetes));
+            YamlBuilder.Text(
+                config.Text(kind, path) is { } there ? Images.Retag(there, spec.Kubernetes) : Images.At(repository, spec.Kubernetes)
+            );
     }
 
-    private static YamlMappingNode Cluster(params IEnumerable<(string, YamlNode?)> fields) => Tree.Map(("cluster", Tree.Map(fields)));
+    private static YamlMappingNode Cluster(params IEnumerable<(string, YamlNode?)> fields) =>
+        YamlBuilder.Map(("cluster", YamlBuilder.Map(fields)));
 }

@@ -48,10 +48,10 @@ internal static class PatchVariables
     {
         var values = new Dictionary<string, YamlNode>(StringComparer.Ordinal)
         {
-            ["labels"] = Tree.Map(ValidatorNodes.LabelsOf(request.Node)),
-            ["taints"] = Tree.Map(request.Node.Taints),
-            ["private-subnets"] = Tree.Texts(DeclaredNetwork.PrivateSubnets(request.Node, request.Spec.Network)),
-            ["kubelet-subnets"] = Tree.Texts(DeclaredNetwork.KubeletSubnets(request.Node, request.Spec.Network)),
+            ["labels"] = YamlBuilder.Map(ValidatorNodes.LabelsOf(request.Node)),
+            ["taints"] = YamlBuilder.Map(request.Node.Taints),
+            ["private-subnets"] = YamlBuilder.Texts(DeclaredNetwork.PrivateSubnets(request.Node, request.Spec.Network)),
+            ["kubelet-subnets"] = YamlBuilder.Texts(DeclaredNetwork.KubeletSubnets(request.Node, request.Spec.Network)),
         };
         AddLayout(values, request);
         return values;
@@ -64,15 +64,15 @@ internal static class PatchVariables
             _ when list == EachDisk => node.Disks.Select(disk => DiskFacts(disk.Key, disk.Value)),
             null => [],
             _ when list == EachMember => LinkVariables.Members(link),
-            _ => link.Nics.Select(nic => (IEnumerable<(string, YamlNode)>)[("nic", Tree.Text(nic))]),
+            _ => link.Nics.Select(nic => (IEnumerable<(string, YamlNode)>)[("nic", YamlBuilder.Text(nic))]),
         };
 
     /// <summary>Returns the variables for a data volume. Its selector always excludes the system disk, regardless of the spec.</summary>
     private static IEnumerable<(string Name, YamlNode Value)> DiskFacts(string volume, DataDiskSpec disk) =>
         [
-            ("volume", Tree.Text(volume)),
-            ("volume-match", Tree.Text($"{InstallPatch.Expression(disk)} && !system_disk")),
-            ("volume-filesystem", Tree.Text(disk.Filesystem)),
+            ("volume", YamlBuilder.Text(volume)),
+            ("volume-match", YamlBuilder.Text($"{InstallPatch.Expression(disk)} && !system_disk")),
+            ("volume-filesystem", YamlBuilder.Text(disk.Filesystem)),
         ];
 
     /// <summary>Variables from a node's profile: CPUs, NIC, /sys, the XDP agent.</summary>
@@ -80,30 +80,32 @@ internal static class PatchVariables
     {
         var profile = request.Node.Layout;
         var layout = NodeLayout.Create(request.Node);
-        values["sysfs"] = Tree.Map(layout.Sysfs);
+        values["sysfs"] = YamlBuilder.Map(layout.Sysfs);
         if (layout is { ReservedCpus: { } reserved, TopologyPolicy: { } topology })
         {
-            values["reserved-cpus"] = Tree.Text(reserved.ToString());
-            values["topology-policy"] = Tree.Text(topology);
+            values["reserved-cpus"] = YamlBuilder.Text(reserved.ToString());
+            values["topology-policy"] = YamlBuilder.Text(topology);
         }
 
         if (profile?.Nic is { } nic)
         {
-            values["rings"] = Tree.Map(("rx", Number(nic.RxRing)), ("tx", Number(nic.TxRing)));
-            values["channels"] = Tree.Map(("combined", Number(nic.Queues)));
-            values["features"] = Tree.Map(
-                Offloads.Translate(nic.Features).Select(feature => (feature.Key, (YamlNode?)(feature.Value ? Tree.True : Tree.False)))
+            values["rings"] = YamlBuilder.Map(("rx", Number(nic.RxRing)), ("tx", Number(nic.TxRing)));
+            values["channels"] = YamlBuilder.Map(("combined", Number(nic.Queues)));
+            values["features"] = YamlBuilder.Map(
+                Offloads
+                    .Translate(nic.Features)
+                    .Select(feature => (feature.Key, (YamlNode?)(feature.Value ? YamlBuilder.True : YamlBuilder.False)))
             );
         }
 
         if (profile?.BpfJitHarden is { } level)
         {
-            values["jit-harden"] = Tree.Text(Number(level)!.Value!);
+            values["jit-harden"] = YamlBuilder.Text(Number(level)!.Value!);
         }
 
         if (AgentConfigJson.IsRendered(request.Spec, request.Node))
         {
-            values["agent-config"] = Tree.Block(
+            values["agent-config"] = YamlBuilder.Block(
                 request.Spec.Xdp.Mode == FilterMode.Off
                     ? AgentConfigJson.RenderOff(request.Node)
                     : AgentConfigJson.Render(
@@ -114,12 +116,12 @@ internal static class PatchVariables
             );
             if (request.StakeList is { } list)
             {
-                values["stake-list"] = Tree.Block(list);
+                values["stake-list"] = YamlBuilder.Block(list);
             }
         }
     }
 
     private static string Set(bool isSet) => isSet ? "set" : "unset";
 
-    private static YamlScalarNode? Number(int? value) => value is { } number ? Tree.Number(number) : null;
+    private static YamlScalarNode? Number(int? value) => value is { } number ? YamlBuilder.Number(number) : null;
 }

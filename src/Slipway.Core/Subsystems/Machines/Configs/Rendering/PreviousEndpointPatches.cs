@@ -25,20 +25,20 @@ internal static class PreviousEndpointPatches
         if (issuerUrl == KubernetesAccess.FormatEndpoint(spec.Endpoint))
         {
             // This document's audience defaults to its issuer.
-            yield return Tree.Document(ServiceAccounts, ("issuer", Tree.Map(("issuerURL", Tree.Text(issuer)))));
+            yield return YamlBuilder.Document(ServiceAccounts, ("issuer", YamlBuilder.Map(("issuerURL", YamlBuilder.Text(issuer)))));
         }
 
-        var flags = issuerUrl is null ? Tree.Section(DefaultFlag("service-account-issuer"), DefaultFlag("api-audiences")) : null;
-        var names = Tree.Texts(spec.PreviousEndpoints.Select(endpoint => new Uri(endpoint).DnsSafeHost).Distinct());
+        var flags = issuerUrl is null ? YamlBuilder.Section(DefaultFlag("service-account-issuer"), DefaultFlag("api-audiences")) : null;
+        var names = YamlBuilder.Texts(spec.PreviousEndpoints.Select(endpoint => new Uri(endpoint).DnsSafeHost).Distinct());
         yield return config.UsesDocuments(NodePatches.Documents, "cluster.apiServer")
-            ? Tree.Document(ApiServer, ("certExtraSANs", names), ("extraArgs", flags))
-            : Tree.Map(("cluster", Tree.Map(("apiServer", Tree.Map(("certSANs", names), ("extraArgs", flags))))));
+            ? YamlBuilder.Document(ApiServer, ("certExtraSANs", names), ("extraArgs", flags))
+            : YamlBuilder.Map(("cluster", YamlBuilder.Map(("apiServer", YamlBuilder.Map(("certSANs", names), ("extraArgs", flags))))));
 
         (string, YamlNode?) DefaultFlag(string name)
         {
             var current = config.Find(ApiServer, $"extraArgs.{name}")
                 ?? config.Find(ConfigDocument.LegacyKind, $"cluster.apiServer.extraArgs.{name}");
-            return (name, current is null ? Tree.Text(issuer) : null);
+            return (name, current is null ? YamlBuilder.Text(issuer) : null);
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Slipway.Core.Upgrades.Effects;
 internal sealed class BootEntryPhase(
     LocalFacts local,
     Rollout rollout,
-    DownRequest request,
+    NodeShutdownRequest request,
     UpgradeMarks marks,
     DataGuard guard,
     ITalosFleet fleet,
@@ -22,7 +22,7 @@ internal sealed class BootEntryPhase(
         new(
             LocalFacts.For(run),
             Rollout.For(run, ValidatorGate.For(run)),
-            DownRequest.For(run),
+            NodeShutdownRequest.For(run),
             UpgradeMarks.For(run),
             DataGuard.For(run),
             run.Ports.Fleet,

@@ -31,7 +31,7 @@ internal sealed class EnforcementTrial(
         new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
 
     /// <exception cref="SlipwayException">Unsafe: a node failed the trial. All nodes remain in audit mode.</exception>
-    public Task RunAsync(CancellationToken cancellationToken) => RunAsync(GuardedNodes.Find(desired), cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) => RunAsync(HostPolicyNodes.Find(desired), cancellationToken);
 
     /// <summary>Tests only these nodes, and leaves them in audit mode.</summary>
     public async Task RunAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
@@ -55,7 +55,7 @@ internal sealed class EnforcementTrial(
     {
         // A trial from an aborted run may still be active on the node.
         var host = await AwaitAuditAsync(node, agent, cancellationToken);
-        var dns = new DnsWatch(agent, clock.Time);
+        var dns = new ExternalDnsMonitor(agent, clock.Time);
         await dns.BeginAsync(cancellationToken);
         await effects.StepAsync(node.Name, "test enforced policies", () =>
             EnforceAndRevertAsync(node, agent, host, dns, cancellationToken)
@@ -71,7 +71,7 @@ internal sealed class EnforcementTrial(
         NodeSpec node,
         AgentQueries agent,
         long host,
-        DnsWatch dns,
+        ExternalDnsMonitor dns,
         CancellationToken cancellationToken
     )
     {
@@ -111,7 +111,7 @@ internal sealed class EnforcementTrial(
     private async Task<TrialFailure?> WatchAsync(
         NodeSpec node,
         AgentQueries agent,
-        DnsWatch dns,
+        ExternalDnsMonitor dns,
         Moment started,
         CancellationToken cancellationToken
     )

@@ -60,7 +60,7 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
             return [];
         }
 
-        var ready = GuardedNodes.Find(desired).Where(node => Latest.Cluster.NodeFor(node) is { Ready: true }).ToList();
+        var ready = HostPolicyNodes.Find(desired).Where(node => Latest.Cluster.NodeFor(node) is { Ready: true }).ToList();
         var answers = await InParallel.SelectAsync(
             await new AgentPods(kubernetes, Latest).FindAsync(ready, cancellationToken),
             async (pair, token) => (pair.Node.Name, Endpoints: (await pair.Agent.AskHostAsync(token)).Value ?? []),

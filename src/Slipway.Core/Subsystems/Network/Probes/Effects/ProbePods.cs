@@ -13,13 +13,13 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Probes.Effects;
 
 /// <summary>
-/// Short-lived pods that run slipway-probe. Place them, run commands in them, dispose of them:
+/// Creates short-lived pods that run slipway-probe, and deletes them when it is disposed:
 /// <code>
 /// await using var probes = await ProbePods.PlaceAsync(cluster, program, [new("client", "w1"), new("server", "w2") { Serve = 8001 }], ...);
 /// var report = await probes.RunAsync("client", ProbeCommand.Connect(probes.Address("server"), 8001, timeout), cancellationToken);
 /// </code>
-/// They use the Cilium agent's image, which every node has, and get the program through the API server: no registry takes part. Anything
-/// that a killed run left ends by itself after ten minutes, and a later run removes it. Pods of other runs are left alone until then.
+/// The pods use the Cilium agent's image, which every node has, and receive the program through the API server, so they need no registry.
+/// A pod that a killed run has left exits after ten minutes, and only then does a later run delete it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProbePods : IAsyncDisposable

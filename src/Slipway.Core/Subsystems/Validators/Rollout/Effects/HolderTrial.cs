@@ -53,7 +53,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         {
             log.Notice($"{holder.Node} fails with the new settings: {fault}", warning: true);
             var cause = await crashes.KeepAsync(holder, cancellationToken);
-            throw GateTexts.FailedTrial(
+            throw ValidatorGateMessages.FailedTrial(
                 validator.Name,
                 holder.Node,
                 spare.Name,
@@ -137,7 +137,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
 
             if (asked.IsAfter(lastProgress, s_unseenTimeout) && !missed.HasBegun)
             {
-                throw GateTexts.Unproven(
+                throw ValidatorGateMessages.Unproven(
                     spare,
                     holder,
                     own is null ? "it does not respond" : $"it has not got past slot {HolderProof.FindWorkedSlot(own)}"
@@ -147,7 +147,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
             hadAnswered = own is not null;
         }
 
-        throw GateTexts.Unproven(spare, holder, proof.Awaited);
+        throw ValidatorGateMessages.Unproven(spare, holder, proof.Awaited);
     }
 
     private static async Task CountBlocksAsync(

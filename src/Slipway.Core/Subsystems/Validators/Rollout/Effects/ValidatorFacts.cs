@@ -5,7 +5,7 @@ internal sealed class ValidatorFacts(
     DesiredState desired,
     ICluster kubernetes,
     PairAccess pairs,
-    SuccessorFacts successors,
+    NextPodFactsReader successors,
     KubernetesFacts api,
     FactStore latest
 ) : ObjectFacts("validators", api, latest)
@@ -19,7 +19,7 @@ internal sealed class ValidatorFacts(
     ];
 
     public static ValidatorFacts For(RunContext run) =>
-        new(run.Wanted, run.Kubernetes, PairAccess.For(run), SuccessorFacts.For(run), KubernetesFacts.For(run), run.Facts);
+        new(run.Wanted, run.Kubernetes, PairAccess.For(run), NextPodFactsReader.For(run), KubernetesFacts.For(run), run.Facts);
 
     public static async Task<IReadOnlyList<DeployedValidator>> FindAsync(
         ICluster kubernetes,

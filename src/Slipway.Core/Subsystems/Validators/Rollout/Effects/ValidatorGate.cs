@@ -17,7 +17,7 @@ internal sealed class ValidatorGate(
     LastingFaultDetector troubles,
     ValidatorRoster roster,
     PairGate pairs,
-    SuccessorCheck successors,
+    NextPodCheck successors,
     IFacts latest,
     RunLog log,
     RunClock clock
@@ -50,7 +50,7 @@ internal sealed class ValidatorGate(
             troubles,
             ValidatorRoster.For(run, clients, troubles),
             PairGate.For(run, wipes),
-            SuccessorCheck.For(run),
+            NextPodCheck.For(run),
             run.Facts,
             run.Log,
             run.Clock
@@ -118,7 +118,9 @@ internal sealed class ValidatorGate(
         }
 
         SlipwayException OutOfTime(string reason) =>
-            wait!.IsForOthers ? GateTexts.HeldByOthers(node, reason, wait.Hint) : GateTexts.NeverIdle(node, Options, reason, wait.Hint);
+            wait!.IsForOthers
+                ? ValidatorGateMessages.HeldByOthers(node, reason, wait.Hint)
+                : ValidatorGateMessages.NeverIdle(node, Options, reason, wait.Hint);
     }
 
     /// <exception cref="SlipwayException">TimedOut.</exception>
@@ -289,10 +291,10 @@ internal sealed class ValidatorGate(
     {
         var lasting = down.FindAll(other => other.Trouble is { } trouble && troubles.Lasts(other.Node.Name, trouble, asked));
         var pair = down[0].Node.Name != FindPartner(node)?.Name ? null : spec.ValidatorOn(node.Name);
-        var hint = GateTexts.HintForOther(node, down[0].Node.Name, pair, role == PairRole.Holder);
+        var hint = ValidatorGateMessages.HintForOther(node, down[0].Node.Name, pair, role == PairRole.Holder);
         if (lasting.Count > allowed)
         {
-            throw GateTexts.HeldForGood(node, lasting[0].Node.Name, lasting[0].Trouble!, hint);
+            throw ValidatorGateMessages.HeldForGood(node, lasting[0].Node.Name, lasting[0].Trouble!, hint);
         }
 
         var reasons = down.Select(other => $"the validator of {other.Node.Name} {WithCause(other.Reason, other.Trouble)}");
@@ -323,14 +325,14 @@ internal sealed class ValidatorGate(
         var node = turn.Node;
         if (own.LacksOwnBlock)
         {
-            throw GateTexts.NeedsNoRestart(node, GateTexts.Stands(spec.ValidatorOn(node.Name)));
+            throw ValidatorGateMessages.NeedsNoRestart(node, ValidatorGateMessages.Stands(spec.ValidatorOn(node.Name)));
         }
 
         var rpc = await clients.FindAsync(node, cancellationToken);
         var build = ClientBuild.ForClient(node.Client);
         if (await rpc.FindMissingMethodsAsync(build.MissingRpcMethods, cancellationToken) is [_, ..] missing)
         {
-            throw GateTexts.LacksMethods(node, build, missing);
+            throw ValidatorGateMessages.LacksMethods(node, build, missing);
         }
 
         var (busy, asked) = await clock.AskAsync(() => rpc.FindObstacleAsync(Options, cancellationToken));
@@ -346,7 +348,7 @@ internal sealed class ValidatorGate(
 
         if (asked.IsAfter(turn.LastResponse, Options.SilenceTimeout))
         {
-            throw GateTexts.Silent(node, busy.Reason);
+            throw ValidatorGateMessages.Silent(node, busy.Reason);
         }
 
         if (
@@ -358,11 +360,11 @@ internal sealed class ValidatorGate(
             turn.HasCheckedGaps = true;
             if (RestartWindow.FindShortGap(now.Slot, now.Schedule, now.SlotTime ?? RestartWindow.LongestSlot, Options) is { } longest)
             {
-                throw GateTexts.NoGap(node, Options, longest);
+                throw ValidatorGateMessages.NoGap(node, Options, longest);
             }
         }
 
-        return new(busy.Reason, own.IsDown ? GateTexts.UnwellHint : GateTexts.WindowHint, IsForOthers: false);
+        return new(busy.Reason, own.IsDown ? ValidatorGateMessages.UnwellHint : ValidatorGateMessages.WindowHint, IsForOthers: false);
     }
 
     public async Task AwaitUpAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -385,7 +387,7 @@ internal sealed class ValidatorGate(
                 // validator.
                 if (_wereUp.Contains(node.Name))
                 {
-                    throw GateTexts.HaltedMeanwhile(node, own.Reason);
+                    throw ValidatorGateMessages.HaltedMeanwhile(node, own.Reason);
                 }
 
                 log.Notice($"{node.Name}: its validator {own.Reason}. It goes on when the cluster does", warning: true);
@@ -395,19 +397,19 @@ internal sealed class ValidatorGate(
             var trouble = await roster.FindTroubleAsync(node, own, token);
             if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
             {
-                throw GateTexts.StaysDown(node, trouble);
+                throw ValidatorGateMessages.StaysDown(node, trouble);
             }
 
             log.ReportWait(node, "waiting until its validator has caught up", Options.Timeout, $"it {WithCause(own.Reason, trouble)}");
             if (asked.IsAfter(started, s_usualStart))
             {
-                HintOnce(node, GateTexts.CatchUpHint);
+                HintOnce(node, ValidatorGateMessages.CatchUpHint);
             }
 
             return $"the validator of {node.Name} {own.Reason}";
         }
 
-        SlipwayException OutOfTime(string reason) => GateTexts.StaysBehind(node, Options.Timeout, reason);
+        SlipwayException OutOfTime(string reason) => ValidatorGateMessages.StaysBehind(node, Options.Timeout, reason);
     }
 
     private static string WithCause(string reason, Advice? trouble) => trouble is null ? reason : $"{reason}: {trouble.Cause}";

@@ -139,7 +139,9 @@ internal sealed class ValidatorRoster(
     }
 
     public async Task<Advice?> FindTroubleAsync(NodeSpec node, ValidatorStatus status, CancellationToken cancellationToken) =>
-        status.LacksOwnBlock ? GateTexts.Stands(spec.ValidatorOn(node.Name)) : await troubles.FindAsync(node.Name, cancellationToken);
+        status.LacksOwnBlock
+            ? ValidatorGateMessages.Stands(spec.ValidatorOn(node.Name))
+            : await troubles.FindAsync(node.Name, cancellationToken);
 
     public bool HasForeignCordon(NodeSpec node) => latest.Cluster.NodeFor(node) is { HasForeignCordon: true };
 

@@ -38,7 +38,7 @@ internal sealed class ClientShell(ICluster kubernetes, StatefulSetView? set, Fun
     public bool IsStopped { get; private set; }
 
     /// <summary>The kubelet's state, as inferred from the last command in the pod.</summary>
-    public KubeletSign Kubelet { get; private set; }
+    public KubeletReachability Kubelet { get; private set; }
 
     public async Task ReadPodAsync(CancellationToken cancellationToken)
     {
@@ -91,7 +91,7 @@ internal sealed class ClientShell(ICluster kubernetes, StatefulSetView? set, Fun
         {
             var deadline = TimeSpan.FromSeconds(2 * Seconds);
             var result = await kubernetes.ExecInClientAsync(set!, command, deadline, cancellationToken);
-            Kubelet = KubeletSign.Answered;
+            Kubelet = KubeletReachability.Answered;
             return result.ExitCode == 0
                 ? (Answer.Read(line, result.Output, read), true)
                 : (AgentQueries.Failed<T>(line, result), result.ExitCode is not (CannotRun or NotFound));

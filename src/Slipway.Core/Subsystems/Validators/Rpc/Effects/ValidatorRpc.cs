@@ -29,7 +29,7 @@ internal sealed class ValidatorRpc(
     public bool IsEnding => shell.Pod is { IsEnding: true };
 
     /// <inheritdoc cref="ClientShell.Kubelet"/>
-    public KubeletSign Kubelet => shell.Kubelet;
+    public KubeletReachability Kubelet => shell.Kubelet;
 
     private int Port => shell.Pod?.RpcPort ?? policies.Rpc.First;
 
@@ -55,7 +55,7 @@ internal sealed class ValidatorRpc(
 
         // A starting validator has its UDP sockets but no RPC yet. If the sockets cannot be read, assume that a validator may be running.
         var sockets =
-            Kubelet == KubeletSign.Missed
+            Kubelet == KubeletReachability.Missed
                 ? null
                 : (await shell.RunAsync(["cat", "/proc/net/udp", "/proc/net/udp6"], text => text, cancellationToken)).Value;
         var mayRun = sockets is null ? !shell.IsStopped : ValidatorAnswers.HasSocket(sockets, policies.Gossip.First, policies.Gossip.Last);

@@ -146,7 +146,7 @@ internal sealed class ValidatorExaminer(
         CancellationToken cancellationToken
     )
     {
-        if (seen.Status.State == ValidatorState.Absent || rpc.Kubelet == KubeletSign.Missed)
+        if (seen.Status.State == ValidatorState.Absent || rpc.Kubelet == KubeletReachability.Missed)
         {
             return report;
         }

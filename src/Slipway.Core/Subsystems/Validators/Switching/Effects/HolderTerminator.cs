@@ -29,7 +29,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     /// The new term (the counter that increases with every switch). Holder records with a lower term are revoked.
     /// </param>
     /// <exception cref="SlipwayException">The member may still run with the identity.</exception>
-    public async Task<HolderEnd> EndAsync(
+    public async Task<TerminationOutcome> EndAsync(
         PairObservation pair,
         PairMember member,
         long term,
@@ -51,7 +51,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
         if (kill.IsRevoked)
         {
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
-            return HolderEnd.Killed;
+            return TerminationOutcome.Killed;
         }
 
         if (await JudgeKubeletAsync(member, kill.Kubelet, rights, cancellationToken) is KubeletVerdict.Lost lost)
@@ -90,7 +90,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
 
     private async Task<KubeletVerdict> JudgeKubeletAsync(
         PairMember member,
-        KubeletSign sign,
+        KubeletReachability sign,
         TerminationOptions rights,
         CancellationToken cancellationToken
     )
@@ -109,7 +109,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     /// Terminates a member whose kubelet is unreachable. Fencing comes first, because a pod deletion cannot be undone: a kubelet that
     /// received it late would terminate a client that may be voting again by then.
     /// </summary>
-    private async Task<HolderEnd> FenceThenDeleteAsync(
+    private async Task<TerminationOutcome> FenceThenDeleteAsync(
         PairObservation pair,
         PairMember member,
         long term,
@@ -120,11 +120,11 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     {
         await CutPowerOrThrowAsync(pair, member, rights, cause, isPodDeleted: member.Pod is { IsEnding: true }, cancellationToken);
         await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
-        return HolderEnd.SwitchedOff;
+        return TerminationOutcome.SwitchedOff;
     }
 
     /// <summary>Deletes the pod. If it does not end in time, this kills the client again, and finally fences the machine.</summary>
-    private async Task<HolderEnd> DeleteThenEscalateAsync(
+    private async Task<TerminationOutcome> DeleteThenEscalateAsync(
         PairObservation pair,
         PairMember member,
         long term,
@@ -136,18 +136,18 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
         var limit = rights.CutPowerAsync is null ? s_endBeforeGivingUp : s_endBeforePowerCut;
         if (await AwaitEndAsync(member, deletedUid, limit, cancellationToken))
         {
-            return HolderEnd.PodEnded;
+            return TerminationOutcome.PodEnded;
         }
 
         // Kill again: a container that was waiting to restart may be running by now. Its pod still mounts the old ConfigMap, so it may have
         // the identity.
         if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
         {
-            return HolderEnd.Killed;
+            return TerminationOutcome.Killed;
         }
 
         await CutPowerOrThrowAsync(pair, member, rights, "its pod has not ended", isPodDeleted: true, cancellationToken);
-        return HolderEnd.SwitchedOff;
+        return TerminationOutcome.SwitchedOff;
     }
 
     /// <exception cref="SlipwayException">The machine cannot be fenced.</exception>
@@ -172,7 +172,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
 
     private async Task<KillResult> KillAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        var result = new KillResult(KubeletSign.None);
+        var result = new KillResult(KubeletReachability.None);
         if (HasStarted(member))
         {
             await effects.StepAsync(member.Node, "kill its client, if one runs", async () =>
@@ -196,11 +196,11 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
 
             // The exit code is meaningless, because the command may die with its container.
             var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
-            return new(KubeletSign.Answered, IsRevoked: answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member));
+            return new(KubeletReachability.Answered, IsRevoked: answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member));
         }
         catch (SlipwayException error)
         {
-            return new(hasConnected ? KubeletSign.Answered : KubeletHealthRules.Read(error));
+            return new(hasConnected ? KubeletReachability.Answered : KubeletHealthRules.Read(error));
         }
     }
 
@@ -285,7 +285,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
         log.Report(new NodeProgress(member.Node, state, null) { Time = time.GetUtcNow(), Timeout = limit });
 
     /// <param name="IsRevoked">False if the client may still run, or start again with the identity.</param>
-    private sealed record KillResult(KubeletSign Kubelet, bool IsRevoked = false);
+    private sealed record KillResult(KubeletReachability Kubelet, bool IsRevoked = false);
 }
 
 /// <summary>The actions that <see cref="HolderTerminator"/> is allowed to take against one member.</summary>

@@ -192,7 +192,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         try
         {
             var result = await kubernetes.ExecInClientAsync(member.Set, command, deadline, cancellationToken);
-            member = member with { Kubelet = KubeletSign.Answered };
+            member = member with { Kubelet = KubeletReachability.Answered };
             var output = PodSteps.ReadOutput(member.Node, "show", result);
             return AddResponse(member, output, questions, voteAccount);
         }
@@ -204,7 +204,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             {
                 Problem = hasTimedOut ? "a command in its pod has timed out" : detail,
                 HasTimedOut = hasTimedOut,
-                Kubelet = member.Kubelet == KubeletSign.None ? KubeletHealthRules.Read(error) : member.Kubelet,
+                Kubelet = member.Kubelet == KubeletReachability.None ? KubeletHealthRules.Read(error) : member.Kubelet,
             };
         }
     }
@@ -244,7 +244,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         }
 
         var loss = KubeletHealthRules.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
-        member = member with { Loss = loss, Problem = member.Kubelet == KubeletSign.Missed ? loss : member.Problem };
+        member = member with { Loss = loss, Problem = member.Kubelet == KubeletReachability.Missed ? loss : member.Problem };
 
         // Reading the disk of a dead machine would run into a timeout. A terminating pod may belong to a fenced machine.
         if (pair.Claimants.Count == 0 || member is { IsOutOfReach: true } or { Pod.IsEnding: true })

@@ -12,7 +12,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     /// How each member was terminated. An entry is valid until the member responds, or another run raises the term (the counter of
     /// switches).
     /// </summary>
-    private readonly Dictionary<string, HolderEnd> _ended = [];
+    private readonly Dictionary<string, TerminationOutcome> _ended = [];
 
     /// <summary>
     /// The members on which a step has failed. They are tracked here, because a full disk prevents their records from showing it.
@@ -70,7 +70,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             ),
         ];
 
-    public HolderEnd? FindEnd(PairMember member) => _ended.TryGetValue(member.Node, out var end) ? end : null;
+    public TerminationOutcome? FindEnd(PairMember member) => _ended.TryGetValue(member.Node, out var end) ? end : null;
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
@@ -112,7 +112,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         }
     }
 
-    public void NoteEnd(PairMember member, long term, HolderEnd end)
+    public void NoteEnd(PairMember member, long term, TerminationOutcome end)
     {
         Ends++;
         _endTerm = term;
@@ -129,7 +129,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 }
 
 /// <summary>How a member was terminated. In each case, the client that may have had the identity is gone.</summary>
-internal enum HolderEnd
+internal enum TerminationOutcome
 {
     /// <summary>The client was killed, and the record on its disk marks the member as a spare.</summary>
     Killed,

@@ -137,7 +137,7 @@ internal sealed class SwitchMoves(
     /// </summary>
     private async Task<bool> HasEndedMemberReturnedAsync(PairObservation pair, CancellationToken cancellationToken)
     {
-        var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
+        var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == TerminationOutcome.PodEnded);
         return await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken);
     }
 
@@ -264,7 +264,7 @@ internal sealed class SwitchMoves(
         var rights = request.Guard.FindRights(pair, member) with { MayWork = mayWork };
         var end = await ladder.EndAsync(pair, member, term, rights, cancellationToken);
         course.Memory.NoteEnd(member, term, end);
-        if (end == HolderEnd.SwitchedOff)
+        if (end == TerminationOutcome.SwitchedOff)
         {
             course.NotePowerCut();
         }

@@ -389,7 +389,7 @@ public sealed class PairRolloutTests
         await pair.AssertRefusedAsync(refusal, () => pair.RunAsync(restart.Phases));
 
         var reboot = await pair.ObserveAsync();
-        Assert.NotNull(await SuccessorCheck.For(reboot).FindRebootRefusalAsync([node], Cancel));
+        Assert.NotNull(await NextPodCheck.For(reboot).FindRebootRefusalAsync([node], Cancel));
         await pair.AssertRefusedAsync(refusal, () => ValidatorGate.For(reboot).CheckReturnAsync(node, Cancel));
     }
 }

@@ -129,7 +129,7 @@ public sealed class PairRulesTests
     [Fact]
     public void A_successor_needs_admission_and_a_ready_node()
     {
-        var next = new Successor(W1, CreateSet("w1"), StartMoment.Now) { Seen = new("w1", Ready: true, null, "", []) };
+        var next = new NextPodFacts(W1, CreateSet("w1"), StartMoment.Now) { Seen = new("w1", Ready: true, null, "", []) };
 
         Assert.Null(next.FindObstacle());
         Assert.Equal("Kubernetes would refuse its pod: denied", (next with { Rejection = "denied" }).FindObstacle()?.Cause);

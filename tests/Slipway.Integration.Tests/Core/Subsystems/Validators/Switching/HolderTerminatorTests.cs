@@ -26,7 +26,7 @@ public sealed class HolderTerminatorTests
     {
         var error = ApiErrors.From(new((HttpStatusCode)status, body), "exec");
 
-        Assert.Equal((KubeletSign.None, fault), (KubeletHealthRules.Read(error), $"{SwitchFailures.KindOf(error)}"));
+        Assert.Equal((KubeletReachability.None, fault), (KubeletHealthRules.Read(error), $"{SwitchFailures.KindOf(error)}"));
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class HolderTerminatorTests
     [InlineData("None", "Kubelet stopped posting node status.", "Kubernetes has lost contact with w1")]
     [InlineData("Answered", "Kubelet stopped posting node status.", null)]
     public void A_Node_that_is_not_ready_counts_with_its_own_reason_unless_its_kubelet_answers(string sign, string reason, string? loss) =>
-        Assert.Equal(loss, KubeletHealthRules.FindLoss(Enum.Parse<KubeletSign>(sign), "w1", new("w1", false, reason, "", [])));
+        Assert.Equal(loss, KubeletHealthRules.FindLoss(Enum.Parse<KubeletReachability>(sign), "w1", new("w1", false, reason, "", [])));
 
     [Theory]
     [InlineData("container not found", true, 3, null)]
