@@ -157,8 +157,8 @@ count_projects() {
     record_tests "$project" "$2" "$project" "${@:3}" || ended=$?
     # The first failure counts. Exit code 8 means that no test matches, which is a failure only if it holds for every project.
     if ((ended != 8 && (result == 0 || result == 8))); then result=$ended; fi
-    # Exit code 5 means invalid options, which the next runner would only report again.
-    ((ended != 5)) || break
+    # Exit code 3 means an interrupt, and 5 means invalid options, which the next runner would only report again.
+    ((ended != 3 && ended != 5)) || break
   done
   end_tests "$result"
 }
@@ -181,7 +181,7 @@ end_tests() {
     5) say "error: the test runner does not take these options; its reason stands above its help" ;;
     8)
       say "error: no test of '$stage_name' matches; --filter takes a part of a name, and --filter-class a pattern such as '*DrainTests'"
-      say "  './test --help' lists the other suites"
+      say "  './test quick' leaves out the tests that need root or a program; './test --help' lists the suites that have them"
       ;;
   esac
   end_leftovers || ended=$((ended ? ended : 1))

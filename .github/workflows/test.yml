@@ -30,10 +30,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The suite 'release' runs the end-to-end tests.
-        suite: [unit, integration, release, cluster, kernel, machines]
+        # 'release' runs the end-to-end tests. Only 'all', which pull requests skip, gives the release's programs to every suite.
+        suite: [unit, integration, release, cluster, kernel, machines, all]
+        exclude:
+          - suite: ${{ github.event_name == 'pull_request' && 'all' || 'none' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     # The release is built on Debian 12. The tests load the filter into the kernel, and start containers and virtual machines.
     container:
       image: debian:12
@@ -52,7 +54,7 @@ jobs:
           init-shell: none
       # In a container the checkout belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ matrix.suite }}
+      - run: .ci/run ${{ matrix.suite != 'all' && matrix.suite || '' }}
         env:
           # Files that other projects published are no part of the repository.
           SLIPWAY_MAY_LACK: vectors

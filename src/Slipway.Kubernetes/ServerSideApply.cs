@@ -7,7 +7,7 @@ namespace Slipway.Kubernetes;
 
 /// <summary>
 /// Handles server-side apply conflicts. In an object that Slipway created, the fields that Slipway applies are overwritten, and all other
-/// fields keep their owners. Objects created by others are not changed.
+/// fields keep their owners. In an object created by others, a conflict fails the apply, unless the manifest sets ForcesConflicts.
 /// </summary>
 internal static class ServerSideApply
 {

@@ -24,8 +24,8 @@ internal unsafe struct PolicyLayout
     public fixed ulong Reserved[8];
 
     /// <summary>
-    /// The rate limits by role. Each of the three groups has four words: source, total, reserves and minimum reserve. Four more words
-    /// follow: newcomers, flat, soft and quiet_ports.
+    /// The rate limits: one struct slw_role_limits per role, whose fields bpf/solana_xdp.h explains. A role has four blocks of four words:
+    /// one block for each of the three sender groups, and one for the settings of the whole role.
     /// </summary>
     public fixed ulong Limits[Roles * Groups * WordsOfGroup];
 }

@@ -8,7 +8,7 @@ internal static class RingLoss
     public static ulong Count(string driver, NicTraffic link, Func<string, ulong> readCounter) =>
         driver switch
         {
-            // These drivers also add the loss to the link's rx_dropped, but that includes frames of unknown protocols, such as LLDP.
+            // Read the driver's own counter. The link's standard rx_dropped also counts frames of unknown protocols, such as LLDP.
             "ice" => readCounter("rx_dropped"),
             "iavf" => readCounter("rx_discards"),
             // Without pause frames, these drivers drop per queue and do not count that as missed (ixgbe_set_rx_drop_en, igb_setup_srrctl).

@@ -5,7 +5,7 @@ public sealed record TableStatus
 {
     public required int Peers { get; init; }
 
-    /// <summary>The number of peers that overflowed their set and need a second lookup.</summary>
+    /// <summary>The number of peers that did not fit in their slot of the hash table, and need a second lookup.</summary>
     public required int Overflow { get; init; }
 
     public required int Prefixes { get; init; }
@@ -16,6 +16,6 @@ public sealed record TableStatus
     /// <summary>Counts the replacements of the peer table.</summary>
     public required long Generation { get; init; }
 
-    /// <summary>The fraction, 0 to 1, of unknown senders' buckets that were charged in the last second; null if not measured.</summary>
+    /// <summary>The fraction, 0 to 1, of unknown senders' token buckets that were used in the last second; null if unknown.</summary>
     public double? BucketPressure { get; init; }
 }

@@ -5,7 +5,7 @@ namespace Slipway.Integration.Tests.Pitfalls;
 public sealed class PitfallIndexTests
 {
     [Fact]
-    public void Every_trap_has_a_test_named_for_it()
+    public void Every_pitfall_has_a_test_named_for_it()
     {
         var tests = typeof(PitfallIndexTests)
             .Assembly.GetTypes()

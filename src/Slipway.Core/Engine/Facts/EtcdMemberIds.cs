@@ -6,7 +6,8 @@ namespace Slipway.Core.Etcd;
 
 /// <summary>
 /// Computes the ID of a cluster's first member, from which etcd also derives the cluster ID (etcd: membership/member.go, cluster.go).
-/// These IDs repeat at the same address. A member that joins later always gets a new ID, because etcd also hashes the time.
+/// Bootstrapping again at the same address produces the same IDs. A member that joins later always gets a new ID, because etcd also
+/// hashes the time.
 /// </summary>
 internal static class EtcdMemberIds
 {

@@ -20,7 +20,7 @@ internal sealed class PositionPreservingYamlWriter
         return writer._text.Append('\n').ToString();
     }
 
-    /// <summary>Writes the documents of a file. Each separator is on the line before its document, as in the original file.</summary>
+    /// <summary>Writes the documents of a file. Each '---' separator goes on the line after the previous document.</summary>
     public static string Write(IReadOnlyList<YamlNode> documents)
     {
         var writer = new PositionPreservingYamlWriter();

@@ -159,7 +159,7 @@ public sealed class HelmProcessTests : IDisposable
     }
 
     [Fact, Pitfall(8)]
-    public async Task Trap_8_helm_gets_a_kubeconfig_of_our_own_making_whatever_lies_in_its_place()
+    public async Task Pitfall_8_helm_gets_a_kubeconfig_of_our_own_making_whatever_lies_in_its_place()
     {
         var (target, work) = (Target(), Directory.CreateDirectory(Path.Combine(_folder.FullName, "work")));
         await File.WriteAllTextAsync(

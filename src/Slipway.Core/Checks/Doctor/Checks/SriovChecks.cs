@@ -14,7 +14,7 @@ internal static class SriovChecks
             "link.sriov",
             "SR-IOV needs a NIC that offers virtual functions, and an IOMMU that keeps them apart",
             subject => subject.PerNic(JudgeReadiness),
-            // Nothing that a run installs uses SR-IOV.
+            // Runs such as 'up' skip this check, because nothing that they install needs SR-IOV.
             CheckStages.LiveNode,
             folders: subject => subject.Nics.Select(Device),
             files: subject => subject.Nics.Select(Offered)

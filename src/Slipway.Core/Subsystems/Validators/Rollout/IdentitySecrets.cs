@@ -81,7 +81,7 @@ internal static class IdentitySecrets
             return Refuse($"that is the identity of {owner}", "one validator for an identity", $"name the keypair of {validator.Name}");
         }
 
-        // Pods keep running when their Secret is deleted, and would receive a different key immediately.
+        // Pods keep running without their Secret, and would receive a new Secret's key immediately. So the key must be a known identity.
         List<string> known = [.. new[] { pair.Identity, pair.AccountIdentity, pair.LastIdentity }.OfType<string>()];
         return known.Count == 0 || known.Contains(key)
             ? null

@@ -1,5 +1,6 @@
 using Slipway.Core.Failover.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Rehearsal;
 
 namespace Slipway.Core.Tests.Operations.Validators.Failover;
@@ -48,6 +49,24 @@ public sealed class WatchLoopTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => loop.RunRepairAsync(RepairAsync, s_pause, Cancel));
 
         Assert.Equal(3, _time!.Elapsed.TotalSeconds);
+    }
+
+    [Fact]
+    public async Task An_observation_that_hangs_is_abandoned_when_a_poll_shows_that_the_votes_have_stopped()
+    {
+        _time = VirtualClock.InMemory();
+        var polls = 0;
+
+        var pair = await WatchLoop.ObserveAsync(HangAsync, _ => Task.FromResult(++polls == 3), s_pause, _time, Cancel);
+
+        Assert.Null(pair);
+        Assert.Equal(7, _time.Elapsed.TotalSeconds);
+
+        async Task<PairObservation> HangAsync(CancellationToken token)
+        {
+            await RepairAsync(token);
+            return new("main", "validators", null, []);
+        }
     }
 
     private WatchLoop CreateLoop(Func<WatchPass> watch)

@@ -42,6 +42,9 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
     /// </summary>
     private volatile FailoverStage _failover;
 
+    /// <summary>True if the last observation was abandoned. The next then runs to its end, so that rare votes cannot starve it.</summary>
+    private bool _wasObservationAbandoned;
+
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
     public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
 
@@ -202,11 +205,12 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
             WatchLoop.ObserveAsync(
                 token => ObserveAsync(validator, pairs, sets, token),
                 HasStoppedWorkingAsync,
-                s_interval,
+                pass.Pause,
                 time,
                 cancellationToken
             )
         );
+        _wasObservationAbandoned = pair is null;
         if (pair is null)
         {
             _schedule.RequestObservation();
@@ -241,9 +245,9 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
 
         async Task<bool> HasStoppedWorkingAsync(CancellationToken token)
         {
-            if (!IsWorking)
+            // An observation of a validator that does not work is about that fault already.
+            if (!IsWorking || _wasObservationAbandoned)
             {
-                // The validator had already stopped working when this observation began, so the observation is not out of date.
                 return false;
             }
 

@@ -35,11 +35,12 @@ public sealed record RenderRequest
     /// <summary>The parsed <see cref="BaseConfig"/>, if it was already parsed for another node.</summary>
     public ReadConfig? ReadBase { get; init; }
 
-    /// <summary>Patches already built for other nodes of the same spec; null when there are none.</summary>
+    /// <summary>A cache of the firewall patches, shared by all nodes of the spec; null if no cache is shared.</summary>
     internal FirewallPatches? Firewall { get; init; }
 
     /// <summary>
-    /// The user's patches: those for all nodes, then for the role, then for the node. They are applied last, so they take precedence.
+    /// The user's patches: those for all nodes, then for the role, then for the node. They override Slipway's patches, except
+    /// those for previous endpoints.
     /// </summary>
     public IReadOnlyList<PatchSource> Patches { get; init; } = [];
 

@@ -16,7 +16,7 @@ public sealed class ChartKeysTests
     [Fact]
     public void The_table_is_as_it_is_written_from_charts()
     {
-        var table = Path.Combine(SourceTree.Root, "src", "Slipway.Core", "Parts", "Network", "Values", "chart-keys.tsv");
+        var table = Path.Combine(SourceTree.Root, "src", "Slipway.Core", "Subsystems", "Network", "Values", "chart-keys.tsv");
         var charts = KnownCharts.All;
         if (Environment.GetEnvironmentVariable(ChartsVariable) is { } folder)
         {

@@ -5,7 +5,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Tests.Subsystems.Machines.Upgrades;
 
-public sealed class WebSocketRejectionHandlerTests
+public sealed class UpgradeRefusalsTests
 {
     private static readonly BootObservation s_boot = new()
     {

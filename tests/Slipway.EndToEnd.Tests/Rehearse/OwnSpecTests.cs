@@ -6,7 +6,7 @@ namespace Slipway.EndToEnd.Tests.Rehearse;
 /// <summary>
 /// A spec that was written for real machines is rehearsed as it is: its names, patches and versions, on machines of this process.
 /// </summary>
-public sealed class DaemonSpecTrackerTests : IDisposable
+public sealed class OwnSpecTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("slipway-own-");
 
