@@ -3,6 +3,7 @@ using System.Text.Json;
 using Slipway.Cli;
 using Slipway.Cli.Commands;
 using Slipway.Cli.Output;
+using Slipway.Integration.Tests.Cli.Commands;
 using Slipway.Rehearsal.Commands;
 using Slipway.Testing.Simulation.Commands;
 

@@ -46,8 +46,10 @@ public sealed class RunScriptTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("curl", "x86_64", "amd64", Traits = ["Needs", "curl"])]
-    [InlineData("wget", "aarch64", "arm64", Traits = ["Needs", "wget"])]
+    [InlineData("curl", "x86_64", "amd64")]
+    [InlineData("wget", "aarch64", "arm64")]
+    [Trait("Needs", "curl")]
+    [Trait("Needs", "wget")]
     public async Task An_old_helm_is_named_and_a_new_one_is_downloaded_once(string downloader, string machine, string arch)
     {
         _checkout.Install(downloader);
