@@ -174,7 +174,12 @@ public sealed class TestScriptTests : IDisposable
     {
         _checkout.Write(
             Runner("Slipway.Integration.Tests"),
-            """echo '<test result="Pass" time="0" type="A">' >artifacts/results/integration.xml; sleep 600 &"""
+            """
+            echo '<test result="Pass" time="0" type="A">' >artifacts/results/integration.xml
+            sleep 600 &
+            # A process has no readable environment during its exec, so the script could not recognize it then.
+            until grep -qz '^sleep' /proc/$!/cmdline && grep -qz '^SLIPWAY_STAGE=' /proc/$!/environ; do :; done
+            """
         );
         File.Delete(_checkout["tests/Slipway.Integration.Tests/Traits.cs"]);
 
