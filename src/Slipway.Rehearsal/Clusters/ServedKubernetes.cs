@@ -94,7 +94,16 @@ internal sealed class ServedKubernetes(
 
     public void SetUp(string node, bool up) => Order(up ? () => _api?.SetNodeUp(node) : () => _api?.SetNodeDown(node));
 
-    public void SetAvailable(bool available) => Order(() => _api?.Available = available);
+    public void SetAvailable(bool available)
+    {
+        // An outage does not wait in the queue. Otherwise the API could still respond to a request that follows a power cut.
+        if (!available)
+        {
+            _api?.Available = false;
+        }
+
+        Order(() => _api?.Available = available);
+    }
 
     public void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) =>
         Order(() =>
