@@ -124,6 +124,26 @@ internal sealed partial record ClientBuild(string Name, string Title)
         return isForkOfJito ? Jito : build;
     }
 
+    /// <summary>
+    /// Checks whether the client may be Jito's build or a fork of it. An image's name rules that out only for a Harmonic release that is
+    /// known to lack tips.
+    /// </summary>
+    public static bool MayHaveTips(ClientBuild? named, string image)
+    {
+        var build = Choose(named, image);
+        var isHarmonicWithoutTips = build == Harmonic && Images.VersionOf(image) is not null;
+        return named is null ? !isHarmonicWithoutTips : build.HasTips;
+    }
+
+    /// <summary>
+    /// Checks whether the client assumes that it votes unless it gets --no-voting, as Jito's build does. Without a named build, only "jito"
+    /// in the image's name counts: matching more images would change their arguments and restart running pods.
+    /// </summary>
+    public static bool AssumesThatItVotes(ClientBuild? named, string image) =>
+        named is null ? MentionsJito(image) : Choose(named, image).HasTips;
+
+    private static bool MentionsJito(string image) => image.Contains(Jito.Name, StringComparison.OrdinalIgnoreCase);
+
     private static ClientBuild Guess(string image)
     {
         // Harmonic's build began as a fork of Jito's, so a name may mention both.
@@ -132,7 +152,7 @@ internal sealed partial record ClientBuild(string Name, string Title)
             return Harmonic;
         }
 
-        if (image.Contains(Jito.Name, StringComparison.OrdinalIgnoreCase))
+        if (MentionsJito(image))
         {
             return Jito;
         }

@@ -128,7 +128,7 @@ internal static class BuildFindings
     /// </summary>
     private static List<string> FindMissing(FinalPod pod, IEnumerable<string> required)
     {
-        var addsKeys = pod.Request.NamedBuild != ClientBuild.Other;
+        var addsKeys = ClientBuild.MayHaveTips(pod.Request.NamedBuild, pod.Request.Image);
         var added = addsKeys ? ListKeys(pod.Validator?.Cluster).Select(key => key.Option) : [];
         return [.. required.Except(added).Where(name => !pod.Has(name))];
     }

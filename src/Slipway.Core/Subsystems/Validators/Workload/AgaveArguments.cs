@@ -102,7 +102,8 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         }
 
         var hasVoteAccount = (Find("--vote-account") ?? Find("--check-vote-account")) is not null;
-        if (node.Client == ValidatorClient.Rpc || (request.AssumesThatItVotes && !hasVoteAccount))
+        var votesByDefault = ClientBuild.AssumesThatItVotes(request.NamedBuild, request.Image);
+        if (node.Client == ValidatorClient.Rpc || (votesByDefault && !hasVoteAccount))
         {
             yield return "--no-voting";
         }

@@ -111,13 +111,8 @@ internal sealed class NodeCommandLine
     /// True if Slipway must add Jito's tip keys, which requires a commission option in the arguments. That option also identifies an
     /// unknown build, because only Jito's build and its forks accept it.
     /// </summary>
-    private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given)
-    {
-        var build = ClientBuild.Choose(validator.Build, validator.Image);
-        var isHarmonicWithoutTips = build == ClientBuild.Harmonic && Images.VersionOf(validator.Image) is not null;
-        var mayHaveTips = validator.Build is null ? !isHarmonicWithoutTips : build.HasTips;
-        return mayHaveTips && Parse(given).Any(option => option.Name == TipOptions.Commission);
-    }
+    private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given) =>
+        ClientBuild.MayHaveTips(validator.Build, validator.Image) && Parse(given).Any(option => option.Name == TipOptions.Commission);
 
     private static IEnumerable<Argument> ListKnownValidators(ValidatorSpec validator, List<Argument> given) =>
         validator

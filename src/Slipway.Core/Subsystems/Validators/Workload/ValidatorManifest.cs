@@ -145,13 +145,6 @@ public sealed record ValidatorRequest
     internal ClientBuild Build => ClientBuild.Choose(NamedBuild, Image);
 
     /// <summary>
-    /// True if the build assumes that it votes unless it gets --no-voting, as Jito's build does. Without a named build, only "jito" in the
-    /// image name counts: matching more images would change their arguments and restart running pods.
-    /// </summary>
-    internal bool AssumesThatItVotes =>
-        NamedBuild is null ? Image.Contains(ClientBuild.Jito.Name, StringComparison.OrdinalIgnoreCase) : Build.HasTips;
-
-    /// <summary>
     /// The minimum size of the port range: MINIMUM_VALIDATOR_PORT_RANGE_WIDTH in Agave's net-utils, plus the range's last port, which is
     /// unused.
     /// </summary>
