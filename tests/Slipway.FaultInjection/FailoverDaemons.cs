@@ -131,7 +131,7 @@ internal sealed class FailoverDaemons(Workstation workstation, Site site, Scenar
         _processes.Add(process);
         var killed = process.Token;
         var judge = new NotificationChecker(site, story);
-        var watch = new VoteWatch(_setup.Fence == Fence.Missing ? null : this, news => Tell(news, judge), site.Clock);
+        var watch = new VoteWatch(_setup.Fence == Fence.Missing ? null : this, news => RecordNotification(news, judge), site.Clock);
         var runner = workstation.OpenDaemon(_setup.Spec!, site, _checker, killed) with
         {
             Journal = file => new Journal(file.Folder, this, killed),
@@ -188,7 +188,7 @@ internal sealed class FailoverDaemons(Workstation workstation, Site site, Scenar
             machine is { Reach: Reach.All, Kubelet: KubeletTrouble.None } && pods.On(machine) is { KeepsUp: true, Trouble: Trouble.None };
     }
 
-    private void Tell(ValidatorNotification news, NotificationChecker judge)
+    private void RecordNotification(ValidatorNotification news, NotificationChecker judge)
     {
         News.Add(news);
         story.Step($"daemon: {news.Text} {news.Command}".TrimEnd());

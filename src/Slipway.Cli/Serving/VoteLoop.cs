@@ -60,7 +60,7 @@ internal sealed class VoteLoop(
     string ILeader.Name => leadership.State.Me;
 
     private VoteWatch Watch =>
-        field ??= new(fence, Tell, _time)
+        field ??= new(fence, Notify, _time)
         {
             ListReports = () => watcher.Latest?.Status.Validators ?? [],
             ListApprovals = () => repairs.State.Approvals,
@@ -214,7 +214,7 @@ internal sealed class VoteLoop(
             )
         );
 
-    private void Tell(ValidatorNotification news)
+    private void Notify(ValidatorNotification news)
     {
         announcer.Note(news);
         Relay.Pass(news, Role);

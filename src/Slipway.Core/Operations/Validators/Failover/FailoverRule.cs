@@ -199,10 +199,12 @@ internal static class FailoverRule
     public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last)
     {
         // The records of an unfinished start can remain for months, so they count only while no member can be the holder.
-        var mayHaveHolder = pair.Voter is not null || Handover.Find(pair).FirstUnseen is not null;
         var isStartOpen = last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
-        return !mayHaveHolder && (isStartOpen || pair.EmptiedHolder is not null);
+        return !MayHaveHolder(pair) && (isStartOpen || pair.EmptiedHolder is not null);
     }
+
+    /// <summary>Checks whether a member votes, or could not be observed and so might.</summary>
+    public static bool MayHaveHolder(PairObservation pair) => pair.Voter is not null || Handover.Find(pair).FirstUnseen is not null;
 
     private static bool IsOpenFailover([NotNullWhen(true)] SwitchEntry? last) => last is { IsFailover: true } && last.IsOpen();
 

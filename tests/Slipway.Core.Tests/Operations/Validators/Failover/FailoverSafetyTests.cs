@@ -314,6 +314,24 @@ public sealed class FailoverSafetyTests
         }
     }
 
+    [Fact]
+    public async Task Votes_that_pause_during_every_observation_do_not_keep_the_daemon_from_reporting()
+    {
+        using var bench = new PairBench { HangingLooks = int.MaxValue };
+        List<ValidatorNotification> heard = [];
+        var watch = new VoteWatch(null, heard.Add, bench.Runner.Ports.Time);
+
+        for (var step = 0; step < 20; step++)
+        {
+            bench.HaltsAt = long.MaxValue;
+            await bench.WaitAsync(5);
+            bench.HaltsAt = bench.Slot;
+            await watch.StepAsync(PairBench.Validator, bench.Runner, leads: true, Cancel);
+        }
+
+        Assert.NotEmpty(heard);
+    }
+
     /// <summary>Runs the daemon's watch for 100 slots.</summary>
     private static async Task<List<ValidatorNotificationKind>> WatchAsync(PairBench bench, string mode, bool leads)
     {

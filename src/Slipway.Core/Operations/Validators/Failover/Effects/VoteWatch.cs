@@ -416,7 +416,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         CancellationToken cancellationToken
     )
     {
-        if (pair.Voter is not null || FailoverRule.IsStopped(pair))
+        if (FailoverRule.MayHaveHolder(pair) || FailoverRule.IsStopped(pair))
         {
             return false;
         }

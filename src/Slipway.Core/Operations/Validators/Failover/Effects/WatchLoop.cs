@@ -39,29 +39,15 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         CancellationToken cancellationToken
     )
     {
-        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var repairing = repairAsync(interruption.Token);
         var pass = new WatchPass(pause);
-        try
-        {
-            while (!await EndsWithinAsync(repairing, pass.Pause, time, cancellationToken))
-            {
-                pass = await TryWatchAsync(cancellationToken) ?? pass;
-                if (pass.FailOverAsync is not null)
-                {
-                    return pass;
-                }
-            }
-        }
-        finally
-        {
-            // The repair holds the validator's lock, so wait for it to end before a failover starts.
-            await interruption.CancelAsync();
-            await repairing.ConfigureAwait(Quietly);
-        }
-
-        await repairing;
+        await RunWhilePollingAsync(repairAsync, PlansFailoverAsync, () => pass.Pause, time, cancellationToken);
         return pass;
+
+        async Task<bool> PlansFailoverAsync(CancellationToken token)
+        {
+            pass = await TryWatchAsync(token) ?? pass;
+            return pass.FailOverAsync is not null;
+        }
     }
 
     /// <summary>
@@ -78,24 +64,43 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         CancellationToken cancellationToken
     )
     {
+        PairObservation? pair = null;
+        var hasEnded = await RunWhilePollingAsync(StoreObservationAsync, hasStoppedWorkingAsync, () => pause, time, cancellationToken);
+        return hasEnded ? pair : null;
+
+        async Task StoreObservationAsync(CancellationToken token) => pair = await observeAsync(token);
+    }
+
+    /// <summary>Polls after each pause until the work ends, or until a poll returns true, which cancels the work.</summary>
+    /// <returns>False if a poll has cancelled the work.</returns>
+    private static async Task<bool> RunWhilePollingAsync(
+        Func<CancellationToken, Task> workAsync,
+        Func<CancellationToken, Task<bool>> pollAsync,
+        Func<TimeSpan> getPause,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
         using var interruption = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var observing = observeAsync(interruption.Token);
+        var work = workAsync(interruption.Token);
         try
         {
-            while (!await EndsWithinAsync(observing, pause, time, cancellationToken))
+            while (!await EndsWithinAsync(work, getPause(), time, cancellationToken))
             {
-                if (await hasStoppedWorkingAsync(cancellationToken))
+                if (await pollAsync(cancellationToken))
                 {
-                    return null;
+                    return false;
                 }
             }
 
-            return await observing;
+            await work;
+            return true;
         }
         finally
         {
+            // The work may hold the validator's lock, so wait for it to end before a failover starts.
             await interruption.CancelAsync();
-            await ((Task)observing).ConfigureAwait(Quietly);
+            await work.ConfigureAwait(Quietly);
         }
     }
 
