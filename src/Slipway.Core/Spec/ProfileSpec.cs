@@ -97,6 +97,8 @@ public sealed record HugePagesSpec
 
     /// <summary>Number of pages of 2 MiB.</summary>
     public int Huge { get; init; }
+
+    internal long TotalMib => (Gigantic * 1024L) + (Huge * 2L);
 }
 
 /// <summary>The settings of the node's main NIC. A null value keeps the driver's default.</summary>

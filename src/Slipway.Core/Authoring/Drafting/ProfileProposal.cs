@@ -126,7 +126,6 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         // The kernel spreads the pages over all NUMA nodes, but a validator on one node can only use that node's share.
         var shares = NumaNode is null ? 1 : NumaNodeCount;
         var pages = new HugePagesSpec { Gigantic = needed.Gigantic * shares, Huge = needed.Huge * shares };
-        var reservedMib = (pages.Gigantic * 1024L) + (pages.Huge * 2L);
-        return reservedMib <= memoryMib / 2 ? pages : null;
+        return pages.TotalMib <= memoryMib / 2 ? pages : null;
     }
 }

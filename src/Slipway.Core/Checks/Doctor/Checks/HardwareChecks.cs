@@ -227,7 +227,7 @@ internal static class HardwareChecks
     /// <summary>Checks the huge pages that kernel arguments request, or that the validator client needs.</summary>
     private static IEnumerable<Verdict> JudgeHugepages(NodeSubject subject)
     {
-        var totalMib = subject.Node.Layout?.HugePages is { } pages ? (pages.Gigantic * 1024L) + (pages.Huge * 2L) : 0;
+        var totalMib = subject.Node.Layout?.HugePages?.TotalMib ?? 0;
         if (totalMib > 0 && subject.Detail.MemoryMib is { } memory)
         {
             yield return PassIf(

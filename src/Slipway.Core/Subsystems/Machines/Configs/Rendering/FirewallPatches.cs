@@ -55,6 +55,8 @@ internal static class FirewallRuleBuilder
 
     private static readonly PortRange s_unsaid = new PolicySpec().Gossip;
 
+    private static readonly string[] s_protocols = ["udp", "tcp"];
+
     public static IEnumerable<(string Name, YamlNode Value)> Values(ClusterSpec spec)
     {
         var operators = spec.Network.OperatorCidrs;
@@ -84,17 +86,7 @@ internal static class FirewallRuleBuilder
     /// </summary>
     public static IEnumerable<YamlMappingNode> DnsForPool(ClusterSpec spec, NodeSpec node) =>
         TalosFirewall.IsOn(spec, node) && PodRanges.OutsideSpec(spec, PodRanges.For(spec)) is { Count: > 0 } pool
-            ? ((string[])["udp", "tcp"]).Select(protocol =>
-                YamlBuilder.Document(
-                    "NetworkRuleConfig",
-                    ("name", YamlBuilder.Text($"slipway-dns-{protocol}")),
-                    (
-                        "portSelector",
-                        YamlBuilder.Map(("ports", YamlBuilder.List([YamlBuilder.Number(53)])), ("protocol", YamlBuilder.Text(protocol)))
-                    ),
-                    ("ingress", Subnets(pool))
-                )
-            )
+            ? s_protocols.Select(protocol => CreateRule($"slipway-dns-{protocol}", protocol, [new(53, 53)], Subnets(pool)))
             : [];
 
     /// <summary>
@@ -103,18 +95,7 @@ internal static class FirewallRuleBuilder
     /// </summary>
     public static IEnumerable<YamlMappingNode> TalosApiForDaemon(ClusterSpec spec, NodeSpec node) =>
         spec.Daemon.InCluster && TalosFirewall.IsOn(spec, node)
-            ?
-            [
-                YamlBuilder.Document(
-                    "NetworkRuleConfig",
-                    ("name", YamlBuilder.Text("slipway-daemon")),
-                    (
-                        "portSelector",
-                        YamlBuilder.Map(("ports", YamlBuilder.List([YamlBuilder.Number(50000)])), ("protocol", YamlBuilder.Text("tcp")))
-                    ),
-                    ("ingress", Subnets(PodRanges.For(spec)))
-                ),
-            ]
+            ? [CreateRule("slipway-daemon", "tcp", [new(50000, 50000)], Subnets(PodRanges.For(spec)))]
             : [];
 
     /// <summary>Creates the rules for the fixed ports of a client such as Firedancer.</summary>
@@ -126,23 +107,11 @@ internal static class FirewallRuleBuilder
         }
 
         List<PortRange> udp = [.. ClientPorts.ListAdditional(spec, [node], "udp").SelectMany(PodRouting.For(spec).WithoutTunnel)];
-        return [.. CreateRule("udp", udp), .. CreateRule("tcp", ClientPorts.ListAdditional(spec, [node], "tcp"))];
+        var tcp = ClientPorts.ListAdditional(spec, [node], "tcp");
+        return [.. OpenToEverybody("udp", udp), .. OpenToEverybody("tcp", tcp)];
 
-        IEnumerable<YamlMappingNode> CreateRule(string protocol, IReadOnlyList<PortRange> ports)
-        {
-            if (ports.Count > 0)
-            {
-                yield return YamlBuilder.Document(
-                    "NetworkRuleConfig",
-                    ("name", YamlBuilder.Text($"slipway-client-{protocol}")),
-                    (
-                        "portSelector",
-                        YamlBuilder.Map(("ports", YamlBuilder.List(ports.Select(Ports))), ("protocol", YamlBuilder.Text(protocol)))
-                    ),
-                    ("ingress", Everybody(spec))
-                );
-            }
-        }
+        IEnumerable<YamlMappingNode> OpenToEverybody(string protocol, IReadOnlyList<PortRange> ports) =>
+            ports.Count == 0 ? [] : [CreateRule($"slipway-client-{protocol}", protocol, ports, Everybody(spec))];
     }
 
     /// <summary>Creates the rules for <c>policies.open</c>. Talos' firewall has no rules for GRE.</summary>
@@ -152,18 +121,20 @@ internal static class FirewallRuleBuilder
             : from opening in PortOpening.All(spec.Policies)
             where opening.Ports is not null
             group opening by (opening.Name, opening.Protocol) into rule
-            select YamlBuilder.Document(
-                "NetworkRuleConfig",
-                ("name", YamlBuilder.Text($"{OpeningPolicies.Prefix}{rule.Key.Name}-{rule.Key.Protocol}")),
-                (
-                    "portSelector",
-                    YamlBuilder.Map(
-                        ("ports", YamlBuilder.List(Merge(rule.Select(opening => opening.Ports!)).Select(Ports))),
-                        ("protocol", YamlBuilder.Text(rule.Key.Protocol))
-                    )
-                ),
-                ("ingress", Sources(spec, rule.First().From))
+            select CreateRule(
+                $"{OpeningPolicies.Prefix}{rule.Key.Name}-{rule.Key.Protocol}",
+                rule.Key.Protocol,
+                Merge(rule.Select(opening => opening.Ports!)),
+                Sources(spec, rule.First().From)
             );
+
+    private static YamlMappingNode CreateRule(string name, string protocol, IEnumerable<PortRange> ports, YamlSequenceNode ingress) =>
+        YamlBuilder.Document(
+            "NetworkRuleConfig",
+            ("name", YamlBuilder.Text(name)),
+            ("portSelector", YamlBuilder.Map(("ports", YamlBuilder.List(ports.Select(Ports))), ("protocol", YamlBuilder.Text(protocol)))),
+            ("ingress", ingress)
+        );
 
     /// <summary>Merges overlapping ranges, because Talos rejects a rule that lists a port twice.</summary>
     private static List<PortRange> Merge(IEnumerable<PortRange> ranges)
