@@ -15,7 +15,8 @@ internal sealed class Checkout : IDisposable
     public Checkout()
     {
         Directory.CreateDirectory(this["path"]);
-        foreach (var name in (string[])["run", "test", ".ci"])
+        Directory.CreateDirectory(this["tests"]);
+        foreach (var name in (string[])["run", "test", ".ci", "tests/unit.slnf"])
         {
             Executables.Copy(Path.Combine(SourceTree.Root, name), this[name]);
         }

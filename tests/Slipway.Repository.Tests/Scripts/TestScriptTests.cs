@@ -8,10 +8,10 @@ public sealed class TestScriptTests : IDisposable
 {
     private static readonly string[] s_unitProjects =
     [
-        "Slipway.MachineConfig.Tests",
-        "Slipway.Xdp.Tests",
         "Slipway.Core.Tests",
+        "Slipway.MachineConfig.Tests",
         "Slipway.Repository.Tests",
+        "Slipway.Xdp.Tests",
     ];
 
     private readonly Checkout _checkout = new();
