@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the release into artifacts/release: the folder slipway, that folder as a tarball and a .deb, the NuGet packages of the .NET tool
-# and the libraries, and SHA256SUMS. As root on Debian it installs the compilers that it misses; otherwise it names them.
+# and the libraries, and SHA256SUMS. As root on Debian it installs missing compilers; otherwise it lists them.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../.ci/prepare.sh"
 [[ $# == 0 ]] || die "src/release/build.sh takes no arguments" "it writes the release to artifacts/release"
@@ -10,17 +10,17 @@ cd "$SLIPWAY_ROOT"
 umask 022
 # ./test runs the analyzers; they do not change what is compiled.
 export RunAnalyzers=false
-# The projects depend on each other in a row, so a second process of MSBuild would only cost its start.
+# The projects form a dependency chain, so a second MSBuild process would only add startup time.
 quiet=(-c Release -v q -nologo -m:1)
 
-# Made beside its place and renamed, so that a build that fails leaves the former release as it was.
+# Build in a temporary folder and rename it, so that a failed build leaves the previous release intact.
 work="$SLIPWAY_ROOT/artifacts/release.new"
 folder="$work/slipway"
-# An earlier probe may hold an older .NET or glibc, which MSBuild would not notice.
+# An existing probe may be linked against an older .NET or glibc, which MSBuild would not notice.
 rm -rf "$work" artifacts/{probe,build}
 trap 'rm -rf "$work"' EXIT
 
-# First, because it is quick and checks the version of clang.
+# Build the filter first, because that is quick and checks the version of clang.
 bash bpf/build.sh artifacts/bpf >&2
 
 # A publish for one runtime cannot use the lock files. This checks its packages against them, except .NET's own compilers and runtime.
@@ -44,7 +44,7 @@ rm -f "$work/tool"/*.xml
 cp "$folder/slipway-xdp.tar" "$work/tool"
 
 say "release: the packages ..."
-# The agent's list stands for all three native programs: the other two link only a part of its static libraries.
+# The agent's list covers all three native programs, because the other two link a subset of its static libraries.
 linked=src/Slipway.Agent/obj/linked.d
 bundled=src/Slipway.Rehearsal/bin/Release/net10.0/linux-x64/slipway-rehearsal.deps.json
 src/release/notices.sh "$bundled" "$linked" >"$folder/THIRD-PARTY-NOTICES.txt"

@@ -6,7 +6,7 @@ folder="$(realpath "${1:?usage: manual.sh FOLDER}")"
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 declare -A copied=()
 
-# place_of FILE: where the copy is. NuGet leaves out names that begin with a dot.
+# place_of FILE: prints the path of the file's copy. NuGet leaves out names that begin with a dot.
 place_of() {
   case "$1" in
     README.md | docs | docs/*) echo "$folder/$1" ;;
@@ -35,5 +35,5 @@ copy() {
   done
 }
 
-# Only what a page links to is copied besides: somebody who has tried an example in place has a secrets.yaml beside it.
+# Copy other files only if a page links to them, because trying an example leaves a secrets.yaml in docs/examples.
 for page in README.md docs/*.md docs/*/*.md talos-patches/[0-9]*.yaml; do copy "$page"; done

@@ -16,7 +16,7 @@ fail() {
 
 heading() { printf '\n%s\n%s\n\n' "$1" "${1//?/=}"; }
 
-# print_once FILE OWNER: many packages bring the same long text.
+# print_once FILE OWNER: prints a text only once, because many packages have the same long license.
 print_once() {
   local sum
   sum="$(sha256sum <"$1")"
@@ -48,7 +48,7 @@ print_debian() {
   while read -r licence; do licences[${licence##*/}]=1; done < <(grep -ohE "$common/[A-Za-z0-9.-]*[A-Za-z0-9]" "$copyright")
 }
 
-# print_licence NAME: the terms without a holder, whom each package names above.
+# print_licence NAME: prints the license terms. The copyright holders are listed with each package.
 print_licence() {
   local runtimes=("$cache"/microsoft.netcore.app.runtime.*/*/license*)
   heading "The licence $1"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # pack.sh RELEASE: adds the manual, completions and checksums to RELEASE/slipway, and packs that folder as a tarball and a .deb.
-# RELEASE/tool becomes the .NET tool, and is gone afterwards. It compiles nothing; build.sh calls it.
+# RELEASE/tool becomes the .NET tool, and is then deleted. It compiles nothing; build.sh calls it.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 cd "${1:?usage: pack.sh RELEASE}"
@@ -16,7 +16,7 @@ complete_folder() (
   ./slipway completion bash >completions/slipway.bash
   ./slipway completion zsh >completions/_slipway
   ./slipway completion fish >completions/slipway.fish
-  # Files keep the modes that they had in NuGet's cache or in the checkout, and all users are to run the programs.
+  # Files keep the modes that they had in NuGet's cache or in the checkout, but all users must be able to run the programs.
   find . -type d -exec chmod 755 {} +
   find . -type f -exec chmod 644 {} +
   chmod 755 slipway slipway-rehearsal slipway-probe
@@ -24,7 +24,7 @@ complete_folder() (
   find . -type f ! -name SHA256SUMS -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum >SHA256SUMS
 )
 
-# What the programs link, as dpkg works it out. The probe is static.
+# Let dpkg derive the dependencies from the linked libraries. The probe is static, and has none.
 linked_packages() (
   cd "$work"
   mkdir debian

@@ -12,7 +12,7 @@ import pathlib
 import re
 import sys
 
-# Leaf types: how pkg/machinery/config/merge/merge.go merges them and what their decoder takes. MergeTypes.cs says what the words mean.
+# Leaf types: how pkg/machinery/config/merge/merge.go merges them and what their decoder accepts. MergeTypes.cs defines the keywords.
 LEAVES = {
     "string": "string", "time.Duration": "duration", "float64": "amount",
     "bool": "bool", "any": "any", "interface{}": "any", "int": "int64", "uint": "uint64",
@@ -22,7 +22,7 @@ LEAVES = {
     "meta.Addr": "addr", "meta.AddrPort": "addr-port", "meta.Prefix": "prefix",
     "netip.Addr": "addr", "netip.AddrPort": "addr-port", "netip.Prefix": "fixed-prefix",
     "nethelpers.HardwareAddr": "hex", "v1alpha1.Base64Bytes": "base64",
-    # Their Merge methods take the right side whatever it holds, so an absent value wipes.
+    # The Merge methods of these types always use the patch's value, so an absent value clears the field.
     "cel.Expression": "expression", "block.ByteSize": "byte-size", "block.PercentageSize": "byte-size",
     "block.Size": "size",
     # Unexported fields cannot be set by reflection: merging two of them is an error.
@@ -30,7 +30,7 @@ LEAVES = {
     "network.PortRange": "port-range",
     "v1alpha1.FileMode": "uint32", "runtime.EtcFileMode": "uint32", "v1alpha1.DiskSize": "disk-size",
     "x509.PEMEncodedCertificateAndKey": "pem crt,key", "x509.PEMEncodedCertificate": "pem crt", "x509.PEMEncodedKey": "pem key",
-    # Its decoder takes numbers and nothing too.
+    # This type's decoder also accepts numbers and null.
     "nethelpers.FailOverMAC": "enum:none,active,follow,,0-2",
     "config.ContainerSecurityProfile": "string", "config.ContainerNetworkMode": "string",
 }
@@ -51,7 +51,7 @@ OLDER = {
        "APIServerConfig ControllerManagerConfig EtcdConfig KubeletConfig ProxyConfig SchedulerConfig".split()},
 }
 
-# Lists of which Talos tells an empty one from none: it switches off or clears what it would leave alone
+# For these lists, Talos distinguishes empty from absent: an empty list disables or clears the setting
 # (internal/app/machined/pkg/controllers/network/ethernet_spec.go, resolver_config.go).
 OPTIONAL = {"network.EthernetConfigV1Alpha1.wakeOnLan", "network.SearchDomainsConfig.domains", "v1alpha1.NetworkConfig.searchDomains"}
 

@@ -18,15 +18,15 @@ import re
 import sys
 
 
-# The schema calls these otherwise than the registry of kinds that decodes them (pkg/machinery/config/types).
+# These kinds have different names in the schema and in the decoder's registry (pkg/machinery/config/types).
 RENAMED = {"KubeSpanEndpoints": "KubeSpanEndpointsConfig", "UnattendedInstall": "UnattendedInstallConfig"}
 
 
-# Up to 1.13 the schema calls a field otherwise than its decoder: KIND: (PARENT, NAME, NAME IN THE SCHEMA) (types/meta/certificate_key.go).
+# Up to 1.13, schema and decoder name these fields differently: KIND: (PARENT, NAME, NAME IN THE SCHEMA) (types/meta/certificate_key.go).
 RENAMED_FIELDS = {"RegistryTLSConfig": ("clientIdentity", "cert", "crt")}
 
 
-# Kinds that the registry has and no schema: the first line with them.
+# Kinds that are in the registry but have no schema, each with the first minor version that has the kind.
 WITHOUT_SCHEMA = {"ImageVerificationConfig": (1, 13)}
 
 
@@ -101,7 +101,7 @@ def main():
             child = field.children[name]
             first, last = child.versions[0], child.versions[-1]
             gone = versions[versions.index(last) + 1] if last != versions[-1] and last != field.versions[-1] else None
-            # A type that changed over time is not held against anybody.
+            # If a field's type differs between versions, accept any type.
             kind = child.types[last] if len(set(child.types.values())) == 1 else "any"
             tail = (f" {text(first)}" if first != since or gone else "") + (f" {text(gone)}" if gone else "")
             print(f"{' ' * depth}{name} {kind}{tail}")
