@@ -23,8 +23,8 @@ public static class EtcdSurvey
             return health;
         }
 
-        // The unresponsive node may have joined etcd while its request was timing out. A member is listed before it has data, so a fresh
-        // member list shows whether it joined.
+        // The unresponsive node may have joined etcd while its request was timing out. Read the member lists again: etcd lists a new member
+        // even before that member has data.
         var refreshed = await InParallel.SelectAsync(controlPlanes, RefreshAsync, cancellationToken);
         return CurrentEtcd.Decide(controlPlanes, [.. refreshed]);
 
@@ -35,7 +35,7 @@ public static class EtcdSurvey
         }
     }
 
-    /// <returns>Null if the request fails.</returns>
+    /// <returns>Whether the node has an etcd database; null if the request fails.</returns>
     internal static async Task<bool?> HasDatabaseAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try

@@ -12,7 +12,7 @@ namespace Slipway.Core.Access.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class KubeconfigFile
 {
-    /// <summary>Certificates are renewed this long before they expire, so that one run a month keeps them valid.</summary>
+    /// <summary>How long before its expiry a certificate is renewed. One run a month is then enough to keep it valid.</summary>
     public static TimeSpan RenewBefore { get; } = CertificateLife.Notice;
 
     /// <summary>Why the file has to be replaced; null if it is valid for this cluster and does not expire soon.</summary>

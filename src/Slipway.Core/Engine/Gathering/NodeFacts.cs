@@ -17,7 +17,8 @@ internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactSto
             var seen = Away?.GetValueOrDefault(node.Name) ?? await fleet.Node(node).ObserveAsync(depth, token);
             if (seen is { Mode: NodeMode.Unreachable, IsBlank: true } && depth == ObservationDepth.Full)
             {
-                // A wiped machine has a new key, so only its hardware identity distinguishes it from an unrecognized machine.
+                // A wiped machine has a new key, so its fingerprint does not match. Observe it again without the fingerprint, to read the
+                // hardware identity that shows whether it is the node's machine.
                 var blank = await fleet.Node(node with { MaintenanceFingerprint = null }).ObserveAsync(depth, token);
                 if (blank.Mode == NodeMode.Maintenance)
                 {

@@ -55,8 +55,8 @@ public static partial class OwnTalosconfig
         [.. Endpoints().Match(text).Groups["host"].Captures.Select(host => host.Value.Trim('"', '\''))];
 
     /// <summary>
-    /// True if the operator has entered a tunnel or load balancer: an endpoint with a port, or a hostname although the spec has only IP
-    /// addresses.
+    /// True if the operator has added a tunnel or load balancer to the talosconfig. The sign is an endpoint with a port, or with a hostname
+    /// although the spec has only IP addresses.
     /// </summary>
     private static bool HasOwnRoute(List<string> listed, List<string> wanted) =>
         listed.Select(Uri.CheckHostName).Except([UriHostNameType.IPv4, UriHostNameType.IPv6, .. wanted.Select(Uri.CheckHostName)]).Any();

@@ -98,7 +98,8 @@ internal static partial class ArrayRules
         var found = string.Join(", ", arrays.Select(Describe));
         return new ChangeRefusal(
             [node.Name],
-            // The address in the message keeps the refusals of identical machines from being merged. Each machine needs its own commands.
+            // Refusals with the same message are merged. The address makes this message unique, because each machine needs different
+            // commands.
             $"Talos cannot write to {string.Join(", ", used.Select(disk => disk.Device))} of {node.Address}: in use by {found}",
             "disks that no RAID array or LVM volume uses",
             found,

@@ -45,8 +45,8 @@ internal static class DataLossRules
 
     private static ChangeRefusal? FindIdentityOfOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation seen, bool isInSpec)
     {
-        // After a rename in the spec, a node is removed by its old name while its machine has the identity of the new entry. That is safe
-        // if the machine reports the old name or is blank. A running machine that reports no hostname could be either node.
+        // After a rename in the spec, the operator removes the node by its old name, so its machine matches the new entry's identity. Allow
+        // that, unless the machine is running and reports no hostname: it could then be either node.
         var isRemovedByOldName = !isInSpec && !RunsWithoutName(seen);
         if (isRemovedByOldName)
         {
@@ -105,7 +105,7 @@ internal static class DataLossRules
         var step = new NextStep($"{Compare}, and check", AdvisedCommand.Status);
         if (!IsCalledOtherwise(node, seen))
         {
-            // A machine of the same name has replaced the node, and 'node remove' would wipe it.
+            // Do not suggest 'node remove': a machine with the same hostname has replaced the node, and that command would wipe it.
             return step;
         }
 
@@ -154,7 +154,8 @@ internal static class DataLossRules
     }
 
     /// <summary>
-    /// True if a running machine reports another hostname. Addresses are reused, and identities are optional in the spec.
+    /// True if a running machine reports a hostname other than the node's name. This detects a reused address even if the spec has no
+    /// identity for the node.
     /// </summary>
     public static bool IsCalledOtherwise(NodeSpec node, NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Hostname: { } hostname } && !node.Name.Equals(hostname, StringComparison.OrdinalIgnoreCase);
@@ -233,7 +234,7 @@ internal static class DataLossRules
             );
         }
 
-        // The only member of a cluster elects itself, so a member without a leader has peers.
+        // A single-member etcd elects itself. If the spec's only control plane has no leader, etcd must therefore have other members.
         if (spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only])
         {
             return OutdatedSpec(
@@ -289,7 +290,8 @@ internal static class DataLossRules
             );
         }
 
-        // If the machine reports no content for any disk, the plan shows the content as unknown instead of refusing.
+        // Refuse a disk of unknown content only if Talos has examined other disks. If it reports no content for any disk, the plan shows
+        // the content as unknown instead.
         return disk.Content is null && seen.Disks.Any(other => other.Content is not null)
             ? new ChangeRefusal(
                 [node.Name],

@@ -35,9 +35,9 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
             : null;
 
     /// <summary>
-    /// Returns a refusal if the name belongs to another machine whose Node is not Ready. The exception is a blank machine that takes the
-    /// name of a node without a voting validator. An unreachable validator may still vote, and only an operator can confirm that its
-    /// machine is off. A running machine is refused because it is already another node.
+    /// Returns a refusal if the name belongs to another machine whose Node is not Ready. Only a blank machine may take over such a name,
+    /// because a running machine is already another node. Even a blank machine is refused if the node has a voting validator, which may
+    /// keep voting until an operator confirms that its machine is off.
     /// </summary>
     private ChangeRefusal? FindUnreachableNode()
     {

@@ -16,8 +16,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     public bool? HasSameUuid => NameRules.HasSameUuid(Registered, node, machine);
 
     /// <summary>
-    /// The address at which the machine responds, which may be a DHCP lease. A response at a lease does not prove that the node's own
-    /// address is free. The lease of an unconfirmed machine is ignored, because that machine gets no config anyway.
+    /// The address at which the machine responds: its DHCP lease if it was found there in maintenance mode, and otherwise the node's
+    /// address. The lease of a machine with an unconfirmed fingerprint is ignored, because that machine gets no config.
     /// </summary>
     public string MachineAddress => machine is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
 
@@ -58,7 +58,7 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         List<string> addresses = [.. registered?.InternalAddresses ?? [], .. member?.PeerAddresses ?? []];
         var inSpec = spec.Nodes.SelectMany(NodeAddresses.List).ToList();
 
-        // Behind a NAT or a tunnel, the cluster knows no node by its address in the spec.
+        // Compare addresses only if the cluster uses the spec's addresses at all. Behind a NAT or a tunnel, it uses none of them.
         var ofKubelets = (cluster.Nodes ?? []).SelectMany(known => known.InternalAddresses);
         var ofMembers = (cluster.Etcd ?? []).SelectMany(known => known.PeerAddresses);
         var usesSpecAddresses = ofKubelets.Concat(ofMembers).Intersect(inSpec).Any();
@@ -117,8 +117,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
             return null;
         }
 
-        // A replacement machine keeps the private address, and some boards have no UUID. So if the boot IDs differ, one more sign is
-        // enough: a different UUID, or different addresses if a UUID is unknown.
+        // If the boot IDs differ, a different UUID is enough to prove a second machine, because a replacement keeps the private address. If
+        // a UUID is unknown, as on some boards, different addresses are enough.
         var hasForeignSign = HasSameUuid == false || (HasSameUuid is null && HasOtherAddresses);
         var isOtherBoot = machine.BootId is not null && ready.BootId is not null && ready.BootId != machine.BootId;
         return ForeignNode is not null || (hasForeignSign && isOtherBoot) ? Refuse(ready) : null;

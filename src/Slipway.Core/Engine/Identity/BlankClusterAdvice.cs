@@ -36,8 +36,8 @@ internal static class BlankClusterAdvice
     }
 
     /// <summary>
-    /// Returns the 'up' command that installs the blank machines, with all required fingerprints. They are confirmed at once, because a run
-    /// without etcd cannot skip any machine.
+    /// Returns the 'up' command that installs the blank machines. It confirms all required fingerprints together, because a run cannot skip
+    /// any machine before etcd exists.
     /// </summary>
     public static NextStep Install(ClusterSpec spec, ObservedState observed, AdvisedCommand up)
     {
@@ -46,7 +46,8 @@ internal static class BlankClusterAdvice
             return NextStep.Run(up);
         }
 
-        // Confirmed machines are included, because their fingerprints may come from the command line of this run.
+        // Include machines that are already confirmed: their fingerprints may have come from this run's command line, so the next command
+        // needs them again.
         var pinned = spec.Nodes.Where(node =>
             IsBlank(node, observed) && (node.Role == NodeRole.ControlPlane || node.MaintenanceFingerprint is not null)
         );

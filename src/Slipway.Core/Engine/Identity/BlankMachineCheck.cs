@@ -12,8 +12,8 @@ namespace Slipway.Core.Identity;
 public static partial class BlankMachineCheck
 {
     /// <summary>
-    /// The hint that a fingerprint can change without a reboot (Talos: controllers/secrets/api.go, reconcileMaintenance). It points to a
-    /// log line, because the console prints its <c>--cert-fingerprint</c> usage line once and never updates it.
+    /// A hint that explains when a fingerprint changes (Talos: controllers/secrets/api.go, reconcileMaintenance). It refers the operator to
+    /// a log line, because the console's <c>--cert-fingerprint</c> example is printed once and never updated.
     /// </summary>
     public const string KeyRenewal =
         "A machine in maintenance mode creates a new key at each boot, every 12 hours, when its clock is set, and when its address or "

@@ -58,7 +58,7 @@ internal static class EtcdProblems
             return null;
         }
 
-        // A control plane that is off may still have the restored data.
+        // Suggest powering on unreachable control planes first, because one of them may still have the restored data.
         var recovery = new QuorumRecovery(spec, observed);
         var undone = EtcdAdvice.ForUndoneRestore(recovery.Unreachable);
         return undone with { Step = recovery.OfferPowerOn(undone.Step) };

@@ -334,7 +334,8 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     {
         var registered = observed.Cluster.NodeFor(node);
         var hasTimedOut = seen.Failure?.IsLate == true;
-        // A machine that is only slow may be NotReady too, but its kubelet still reports.
+        // After a timeout, NotReady is not enough to declare the node dead, because it may only be slow. Its kubelet must also have stopped
+        // reporting.
         var isLost = registered is { IsLost: true } && (!hasTimedOut || registered.IsKubeletSilent);
         var mayBeBooting = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);
         var sinceUpgrade = fixes.UnfinishedUpgrade is { } upgrade ? $"; its upgrade to Talos {upgrade.Talos} has not finished" : null;
@@ -413,7 +414,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var isElsewhere =
             registered is { Ready: true }
             && !registered.InternalAddresses.Intersect(NodeAddresses.List(node)).Any()
-            // Behind a NAT or a tunnel, Kubernetes knows no node by its address in the spec.
+            // Compare addresses only if Kubernetes uses the spec's addresses at all. Behind a NAT or a tunnel, it uses none of them.
             && spec.Nodes.Any(other => observed.Cluster.NodeFor(other)?.InternalAddresses.Contains(other.Address) == true);
         if (!isElsewhere || !IpText.TryParse(node.Address, out var inSpec))
         {

@@ -78,8 +78,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return leftover.After("etcd accepts a new member only while all its members run");
         }
 
-        // Limit 'up' to this node if a run for the whole cluster would stop first: at another unconfirmed machine, or at a control plane
-        // that cannot reboot until etcd has three members.
+        // Suggest 'up' for this node alone if a run for the whole cluster would stop before installing it. That happens if another machine
+        // is unconfirmed, or if a control plane cannot reboot until etcd has three members.
         var pinned = Spec.Nodes.Where(other => other.Role == NodeRole.ControlPlane || other.MaintenanceFingerprint is not null);
         var hasUnconfirmed = BlankMachineCheck.Find(Spec, pinned, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
@@ -96,7 +96,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     {
         if (Spec.Nodes.FirstOrDefault(other => other.Address == address) is { } owner)
         {
-            // No command can give a node another node's address, because the intermediate spec would be invalid.
+            // Two nodes cannot share an address in the spec, so no command can move just this node. Suggest swapping both addresses in one
+            // edit.
             return SwapAddresses(owner);
         }
 

@@ -44,7 +44,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     }
 
     /// <summary>Returns the restore command, or a prerequisite step if there is one.</summary>
-    /// <param name="introduction">Words that precede the restore, with a trailing space.</param>
+    /// <param name="introduction">Text to put before the restore instruction, with a trailing space.</param>
     public NextStep SuggestRestore(string introduction = "")
     {
         if (FindPrerequisite() is { } prerequisite)
@@ -201,8 +201,8 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     }
 
     /// <summary>
-    /// True if etcd may have a quorum and merely be slow. An etcd that starts without a quorum keeps timing out, so waiting helps only if a
-    /// majority may be left.
+    /// True if etcd may have a quorum and merely be slow: a member timed out, and either there is a leader or a majority may still be
+    /// running. A timeout alone is not enough, because an etcd that starts without a quorum times out too.
     /// </summary>
     private bool MayHaveSlowQuorum()
     {
@@ -214,9 +214,9 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     }
 
     /// <summary>
-    /// True if it is safe to power on the control plane. If the last restore excluded this node, its disk may hold the previous etcd
-    /// cluster. It is then safe only if the restore has finished and the etcd of every restored control plane responds: etcd can lack a
-    /// leader in that state only because this node has rejoined since.
+    /// True if it is safe to power on the control plane. A node that the last restore excluded may still hold the previous etcd cluster.
+    /// Such a node counts as safe only if the restore has finished and etcd responds on every restored control plane. If etcd still has no
+    /// leader then, the excluded node must have rejoined since the restore.
     /// </summary>
     private bool MayBeStarted(NodeSpec node)
     {

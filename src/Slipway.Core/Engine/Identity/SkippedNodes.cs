@@ -17,8 +17,8 @@ internal static class SkippedNodes
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];
 
     /// <summary>
-    /// True if the run continues without the node. The run stops instead if it is meant to change an untrusted machine: one that is new,
-    /// unrecognized, or wiped and named in the command.
+    /// True if the run continues without the node. False if the run is meant to change a machine that is new or unrecognized, or a wiped
+    /// machine that the command names; the run then stops.
     /// </summary>
     public static bool IsSkipped(DesiredState desired, NodeCondition condition) =>
         condition.CanBeSpared
@@ -55,8 +55,8 @@ internal static class SkippedNodes
             : $"{ShortList.Sentences([.. skipped.Select(Describe)], MaxNames)}; continuing without {Pronoun(skipped)}";
 
     /// <summary>
-    /// Creates the warning about a skipped node. It is used if the run fails with an error other than the one from
-    /// <see cref="CreateError"/>.
+    /// Creates the warning about a skipped node. It is shown if the run fails for another reason, so that the error from
+    /// <see cref="CreateError"/> is not reported.
     /// </summary>
     public static PlanWarning CreateWarning(NodeCondition skipped) =>
         new($"{skipped.Node.Name} was skipped: {skipped.Problem}; {SeeFix}") { Node = skipped.Node.Name, Fix = skipped.Fix };

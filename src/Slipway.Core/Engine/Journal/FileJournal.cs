@@ -160,7 +160,8 @@ internal static class OldRuns
     /// <summary>Deletes all but the newest runs. A run that bootstrapped etcd is always kept.</summary>
     public static void Remove(StateFolder folder, DateTimeOffset now)
     {
-        // Failover attempts are counted separately, so that many of them do not evict the runs that an operator may want to undo.
+        // Apply the limit to failover attempts and other runs separately, so that many failover attempts do not evict the runs that an
+        // operator may want to undo.
         var kinds = JournalReader.RunFolders(folder).ToLookup(run => JournalReader.IsFailover(run.Path));
         var runs = kinds[false].ToList();
         foreach (var (run, _) in kinds.SelectMany(kind => kind.SkipLast(Kept)))

@@ -19,7 +19,7 @@ public sealed record JournalLine
 
     public required JournalLineKind Kind { get; init; }
 
-    /// <summary>The effect's number in its run, from 1; 0 for notes.</summary>
+    /// <summary>The number of the effect (a change that the run makes), counted from 1 in each run; 0 for notes.</summary>
     public int Effect { get; init; }
 
     public string? Phase { get; init; }

@@ -145,8 +145,8 @@ public static class JournalReader
         ReadActions(runFolder).Any(action => $"{action["kind"]}" == "create" && $"{action["target"]}" == target);
 
     /// <summary>
-    /// Reads the actions that the run started. It reads them from the run's events, because only events include the action in the journals
-    /// of all Slipway releases.
+    /// Reads the actions that the run started from its journaled events. Events are the only lines that include the action in the journals
+    /// of every Slipway release.
     /// </summary>
     private static IEnumerable<JsonObject> ReadActions(string runFolder) =>
         Lines(runFolder)

@@ -10,7 +10,7 @@ namespace Slipway.Core.Leaving.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ResetFile(StateFolder folder)
 {
-    /// <summary>How long after a machine was seen wiped its reinstall still counts as unfinished and is resumed.</summary>
+    /// <summary>How long after a wipe Slipway still resumes the machine's unfinished reinstall.</summary>
     private static readonly TimeSpan s_remembered = TimeSpan.FromDays(1);
 
     /// <summary>Returns no records if the file is missing or unreadable. An operator must then confirm the fingerprints.</summary>

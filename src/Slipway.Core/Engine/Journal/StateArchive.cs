@@ -13,7 +13,7 @@ internal sealed class StateArchive(StateFolder folder, DateTimeOffset now)
     public void MoveRecords()
     {
         PrivateFiles.EnsureFolder(Target.Path);
-        // The bootstrap record is last, so that the same command finishes an interrupted move.
+        // Move the bootstrap record last, so that repeating the command finishes an interrupted move.
         string[] records =
         [
             folder.Runs,

@@ -23,7 +23,7 @@ namespace Slipway.Core.Journal;
 [JsonSerializable(typeof(JournalLine))]
 [JsonSerializable(typeof(RestoreRecord))]
 [JsonSerializable(typeof(UpgradeMark))]
-// The payloads of notes.
+// The types that journal notes use as their payload.
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(RunEvent))]

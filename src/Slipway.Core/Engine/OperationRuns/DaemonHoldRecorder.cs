@@ -5,9 +5,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Records an operator's run in the <see cref="DaemonRecord"/>, so that the daemon does not undo the run. The first write precedes the
-/// first change, so even a killed run puts the daemon on hold, which stops its repairs. Writes nothing if the cluster has no such record,
-/// and never fails the run.
+/// Records an operator's run in the <see cref="DaemonRecord"/>, which puts the daemon on hold (stops its repairs) so that it does not undo
+/// the run. The record is written before the first change, so this works even if the run is killed. Writes nothing if the cluster has no
+/// such record, and never fails the run.
 /// </summary>
 /// <param name="isWholeUp">True for a run that applies the spec to the whole cluster. Such a run clears all holds.</param>
 internal sealed class DaemonHoldRecorder(
@@ -136,7 +136,8 @@ internal sealed class DaemonHoldRecorder(
 
         if (work.LeavesSpec && desired.Scope is not null)
         {
-            // A run for some nodes applies its own spec to them, so the daemon's spec is no longer the last one applied there.
+            // This run changes some nodes in a way that the daemon's spec does not describe, so that spec must stop counting as applied to
+            // them.
             return record.BeginToApply(SpecParts.Hash(desired), only: desired.Concerns);
         }
 

@@ -4,8 +4,8 @@ namespace Slipway.Core.Operating;
 
 /// <summary>Writes and recognizes the reasons of the holds that an operator's command stores in the <see cref="DaemonRecord"/>.</summary>
 /// <remarks>
-/// These sentences are a storage format, and a hold has no other key. If a sentence were reworded, holds that earlier Slipway versions
-/// stored could no longer be found and cleared.
+/// These sentences are stored in the cluster, and a hold is identified only by its sentence. Do not reword them, or the holds that earlier
+/// Slipway versions stored could not be found and cleared.
 /// </remarks>
 internal sealed class HoldReason
 {

@@ -17,7 +17,10 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOptions Options, StateFolder Folder, IApprover Approver)
 {
-    /// <summary>The maximum number of plans for one operation. Needing more means that someone else is changing the cluster.</summary>
+    /// <summary>
+    /// The maximum number of times that one operation is planned. An operation is planned again when its run finds unapproved changes;
+    /// exceeding this limit means that someone else is changing the cluster.
+    /// </summary>
     public int MaxPlans { get; init; } = 5;
 
     /// <summary>True when the caller holds the folder's <see cref="RunLock"/>.</summary>
@@ -184,7 +187,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             proposal = proposal with { Plan = await SpecHistoryStore.For(readOnly).AddNoticeAsync(proposal.Plan, cancellationToken) };
         }
 
-        // Without a prompt there is no need to predict a refusal, because the run's own checks follow immediately.
+        // Predict a refusal only for a dry run or a prompt. Otherwise the run's own checks follow immediately.
         var predictRefusal = isDryRun || (Approver.IsPerson && !proposal.Plan.IsEmpty);
         return await ProposalPreview.CompleteAsync(readOnly, proposal, predictRefusal, cancellationToken);
     }

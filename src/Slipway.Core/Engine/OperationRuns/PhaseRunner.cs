@@ -57,7 +57,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     {
         if (phases.IsUp)
         {
-            // The daemon's repairs are not marked, so that an interrupted repair is not reported as an unfinished 'up'.
+            // Do not mark the daemon's repairs as runs of 'up', so that an interrupted repair is not reported as an unfinished 'up'.
             if (run.Options.Supervisor is null)
             {
                 run.Journal.Note(JournalReporter.Up, true);
@@ -71,7 +71,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         var appliesAll = phases.IsUp && (run.Desired.Scope is null || run.Options.Supervisor is not null);
         run.Effects.BeforeEach = async () =>
         {
-            // A run without the lease either cannot reach Kubernetes or changes only local files.
+            // Record the run in the cluster only while it holds the lease. Without the lease, it either cannot reach Kubernetes or changes
+            // only local files.
             if (run.Lock.IsHeld)
             {
                 await (daemon?.BeginAsync(cancellationToken) ?? Task.CompletedTask);
@@ -104,8 +105,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     }
 
     /// <summary>
-    /// Clears the record of each node that an interrupted run wiped and that is configured again, whichever run installed it. Such a node
-    /// can then be wiped again.
+    /// Clears the wipe record of each node that an interrupted run wiped and that has since been reinstalled. A later command can then wipe
+    /// the node again.
     /// </summary>
     private void ClearCompletedWipes()
     {
@@ -208,8 +209,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     }
 
     /// <summary>
-    /// Stops a daemon's run that was told to stop or lacks the lease. An operator's run may proceed without the lease, because its change
-    /// may be what restores the Kubernetes API.
+    /// Throws if a daemon's run was asked to stop or does not hold the cluster lease. An operator's run may proceed without the lease,
+    /// because its change may be what restores the Kubernetes API.
     /// </summary>
     private void ThrowIfDaemonMustWait(IReadOnlyList<PlannedAction> actions)
     {

@@ -28,6 +28,6 @@ public sealed record Verification(IReadOnlyList<Condition> Conditions, TimeSpan 
 {
     public static Verification None { get; } = new([], TimeSpan.Zero);
 
-    /// <summary>The verification to check after this one is met; null if this is the last.</summary>
+    /// <summary>The verification that runs after this one has passed; null if this is the last.</summary>
     public Verification? Then { get; init; }
 }

@@ -26,7 +26,7 @@ public sealed class RunPhases
     /// <summary>The description of the run that is recorded for the daemon; null to record nothing.</summary>
     internal OperatorRunInfo? Work { get; init; }
 
-    /// <summary>Plans again after the last phase, for the warnings of the report.</summary>
+    /// <summary>Computes what is still pending after the last phase. The run's report takes its warnings from this plan.</summary>
     internal Func<DesiredState, ObservedState, Plan>? Remaining { get; init; }
 
     /// <summary>True when the run ends with a check of the cluster.</summary>

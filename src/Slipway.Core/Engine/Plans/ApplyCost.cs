@@ -62,7 +62,8 @@ public static class ApplyCost
     /// </summary>
     internal static bool IsReadAtBoot(PlannedChange setting)
     {
-        // A system volume exists without its document. Any other volume is created and removed with its document.
+        // Adding or removing a whole document creates or removes its volume at once. The exception is VolumeConfig, because a system volume
+        // exists even without that document.
         var change = setting.Shown;
         var isWholeObject = change.Path.Length == 0 && change.DocumentKind != "VolumeConfig";
         return !isWholeObject && !change.IsMoved && !IsNewModule(change) && SettingEffects.Find(setting.Path) == TakesEffect.AfterReboot;

@@ -46,9 +46,9 @@ internal sealed partial record ChecksumForm(Func<NodeImage, string?> SelectInsta
             return config;
         }
 
-        // Append the mode so that this release's checksum for mode 'observe' differs from an earlier release's checksum for mode 'guard',
-        // which was rendered as 'observe'. Otherwise a daemon in mode 'guard' would treat an operator's change to 'observe' as the spec it
-        // already has, and undo the change.
+        // Earlier releases rendered mode 'guard' as 'observe', so their stored checksum for 'guard' would match a spec with 'observe'.
+        // Appending the mode keeps the two apart. Otherwise the daemon would miss an operator's change from 'guard' to 'observe', and undo
+        // it.
         return ObservesWithoutStake ? Quarantine().Replace(Mode().Replace(config, "observe"), "") : $"{config}\0{desired.Spec.Xdp.Mode}";
     }
 

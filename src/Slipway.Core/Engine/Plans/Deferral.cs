@@ -5,7 +5,8 @@ namespace Slipway.Core.Planning;
 internal sealed record Deferral(IReadOnlyList<string> Nodes, FailureReason Reason, string Cause, NextStep Step)
 {
     /// <summary>
-    /// True if the phase's action on the target is deferred. Actions that change neither a node's system nor its settings still run.
+    /// True if the phase's action on the target is deferred. Registering a node, uncordoning it and restarting its validator are never
+    /// deferred.
     /// </summary>
     public bool Holds(string phase, string target) =>
         Nodes.Contains(target) && phase is not (PhaseIds.Registration or PhaseIds.Uncordon or PhaseIds.ValidatorRestart);

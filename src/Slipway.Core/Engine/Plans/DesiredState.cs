@@ -57,7 +57,10 @@ public sealed record DesiredState
     /// <summary>Values of the Cilium release.</summary>
     public required JsonObject CiliumValues { get; init; }
 
-    /// <summary>Errors in the spec that block only the change they concern. Other commands print them as warnings and continue.</summary>
+    /// <summary>
+    /// Errors in the spec that block only the changes that they affect. Commands that make no such change print them as warnings and
+    /// continue.
+    /// </summary>
     internal IReadOnlyList<Diagnostic> Faults { get; init; } = [];
 
     /// <summary>Namespaces and policies, in the order in which they are applied.</summary>

@@ -45,7 +45,7 @@ internal static class MaintenanceAddressCheck
 
         if (seen.LeaseFailure?.Reason == FailureReason.WrongNode)
         {
-            // DHCP may have given the lease to any other installed machine.
+            // This advice is conditional, because the installed machine at that address may be any other machine that got the DHCP lease.
             first = first.Append(
                 $"; if {node.Name} still runs at {node.MaintenanceAddress}: {SuggestReinstall(node, node.MaintenanceAddress!)}"
             );

@@ -21,8 +21,8 @@ internal static class PendingVolumes
             return [];
         }
 
-        // Unchanged volumes that are missing count too. A failed volume blocks their creation, so Talos creates them once this change fixes
-        // the failed volume.
+        // Include missing volumes even if their config is unchanged. A failed volume may have blocked their creation, and Talos creates
+        // them as soon as this change fixes that volume.
         return wanted.FindAll(volume => IsNew(volume) || IsMissing(volume));
 
         bool IsNew(ConfigVolume volume) => active.TrueForAll(other => other.Label != volume.Label);

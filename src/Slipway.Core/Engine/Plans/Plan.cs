@@ -18,7 +18,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
         init;
     }
 
-    /// <summary>The node or etcd member that each of <see cref="Leftovers"/> is about.</summary>
+    /// <summary>Maps each message in <see cref="Leftovers"/> to the name of its node or etcd member.</summary>
     [JsonIgnore]
     public IReadOnlyDictionary<string, string> LeftoverNames
     {
@@ -38,8 +38,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
     /// <summary>
-    /// The <see cref="Warnings"/> that a view may omit, because its overall result, an error or another finding can report the same
-    /// problem.
+    /// The <see cref="Warnings"/> that a view may omit if it already reports the same problem in another way, such as in an error.
     /// </summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
 
@@ -67,7 +66,8 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
         );
 
     /// <summary>
-    /// True if the plan installs the node. Such a node gets its whole config, and its state at upgrade time is not known yet.
+    /// True if the plan installs the node. An install covers the node's whole config, and the node's state after the install is not known
+    /// during planning.
     /// </summary>
     private bool Installs(string? node) =>
         node is not null && Actions.Any(planned => planned.Node == node && planned.Cost == ActionCost.Install);
@@ -86,8 +86,8 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     internal bool HasBlockingUnknown => Unknown.Any(part => !part.IsCiliumObjects);
 
     /// <summary>
-    /// True if <see cref="Problems"/> omits the phase's conditions because the phase has pending changes. The verify phase is omitted while
-    /// any phase has pending changes, except for its check that policies are enforced.
+    /// True if <see cref="Problems"/> omits the phase's conditions because the phase has pending changes. The verify phase's conditions are
+    /// omitted while any phase has pending changes; only its check that policies are enforced remains.
     /// </summary>
     public bool SkipsConditionsOf(string phase) =>
         phase == PhaseIds.Verify ? ChangesCluster || HasBlockingUnknown : Actions.Any(action => action.Phase == phase);
@@ -103,12 +103,14 @@ internal sealed record PlanWarning(string Text)
 
     public string? Validator { get; init; }
 
-    /// <summary>The fix for the <see cref="Node"/>. An error that gives the same fix replaces the warning.</summary>
+    /// <summary>
+    /// The advice that fixes the problem on the <see cref="Node"/>. The warning is omitted if an error gives the same advice.
+    /// </summary>
     public string? Fix { get; init; }
 
     /// <summary>
-    /// The fault of the <see cref="Validator"/> that this warning describes. A view omits the warning if it reports that fault; if this is
-    /// null, any fault of the validator replaces the warning.
+    /// The fault of the <see cref="Validator"/> that this warning describes. A view omits the warning if it already reports that fault. If
+    /// this is null, a view omits the warning if it reports any fault of the validator.
     /// </summary>
     public Advice? Advice { get; init; }
 }
@@ -125,7 +127,7 @@ public sealed record UnmetVerification(string Phase, string Expected, string? No
     /// <summary>True if the check timed out, so the condition may in fact hold.</summary>
     internal bool IsUnknown { get; init; }
 
-    /// <summary>The problem is that the node is down, wiped or replaced. Its <see cref="NodeCondition"/> has the details.</summary>
+    /// <summary>True if the problem is that the node is down, wiped or replaced. Its <see cref="NodeCondition"/> has the details.</summary>
     internal bool IsMissingNode { get; init; }
 
     /// <summary>True if etcd as a whole has failed, which makes everything else that Kubernetes reports unreliable.</summary>

@@ -113,7 +113,7 @@ public sealed record PlannedAction
     /// <summary>Set if the action replaces a version with an older one.</summary>
     internal Downgrade? Downgrade { get; private init; }
 
-    /// <summary>True for an upgrade whose image the node has tried already.</summary>
+    /// <summary>True for an upgrade whose image has already failed on this node.</summary>
     internal bool HasFailedBefore { get; init; }
 
     /// <summary>

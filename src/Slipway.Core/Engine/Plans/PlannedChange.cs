@@ -41,7 +41,7 @@ internal sealed record PlannedChange(string Path, Sensitive? Before, Sensitive? 
 {
     public Risks Risks { get; init; }
 
-    /// <summary>Creates the setting for a change outside machine configs, whose risks follow from its kind and path.</summary>
+    /// <summary>Creates a planned change for something other than a machine config. The caller supplies its risks.</summary>
     public static PlannedChange From(ConfigChange change, Risks risks) =>
         new($"{change.Document}.{change.Path}".TrimEnd('.'), Wrap(change.Before), change.Text ?? Wrap(change.After), change)
         {

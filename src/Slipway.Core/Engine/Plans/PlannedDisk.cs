@@ -17,10 +17,12 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// <summary>Labels that Talos gives to the partitions of its own disk (Talos: pkg/machinery/constants).</summary>
     private static readonly string[] s_talos = ["EFI", "BIOS", "BOOT", "META", "STATE", "IMAGECACHE", .. s_data];
 
-    /// <summary>The observed file systems and partitions that are not Talos' own; null if the node did not report them.</summary>
+    /// <summary>
+    /// Describes the disk's file systems and partitions, except those of Talos itself; null if the node did not report them.
+    /// </summary>
     internal string? Holds { get; init; }
 
-    /// <summary>Identifies a disk that has no serial number; null if the node did not report one.</summary>
+    /// <summary>The disk's WWID, which identifies a disk without a serial number; null if the node did not report it.</summary>
     internal string? Wwid { get; init; }
 
     /// <summary>True for the disk that the spec installs Talos on.</summary>

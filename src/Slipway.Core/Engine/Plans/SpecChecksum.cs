@@ -105,7 +105,8 @@ internal static class SpecChecksum
     {
         var image = NodeImage.Select(spec, node);
 
-        // Unless the spec pins it, the filter's version in an image that 'up' builds depends on the release of Slipway.
+        // For an image that 'up' builds, hash the XDP filter's version only if the spec pins it. The default version changes with the
+        // Slipway release.
         return image.IsBuiltByUp
             ? $"{node.Name} {InstallerTag.For(image, spec.Xdp.Version)}"
             : $"{node.Name} {image.Talos} {image.Name} {image.FilterVersion}";

@@ -82,7 +82,7 @@ public static class UnknownParts
 
         if (foreign is not null)
         {
-            // All the rest is unknown for the same reason.
+            // The secrets are missing or belong to another cluster, which also explains every other unknown part.
             yield break;
         }
 

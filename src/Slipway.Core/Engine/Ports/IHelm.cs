@@ -54,7 +54,10 @@ public sealed record HelmTarget(string Release, string Namespace, KubernetesAcce
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmUpgrade(ChartSource Chart, string ChartVersion, Sensitive Values, TimeSpan Timeout, Action<string> Progress)
 {
-    /// <summary>The number of the new revision, which is used to mark it as Slipway's; null to set no mark.</summary>
+    /// <summary>
+    /// The number of the Helm revision that this upgrade creates, which is needed to mark that revision as created by Slipway; null to
+    /// leave it unmarked.
+    /// </summary>
     internal int? Revision { get; init; }
 }
 

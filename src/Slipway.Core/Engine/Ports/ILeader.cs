@@ -3,7 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Ports;
 
 /// <summary>
-/// The leading daemon, which executes a run. It may die or lose its leadership at any time, and another daemon then takes over.
+/// The daemon that is the elected leader and executes a run. It may die or lose its leadership at any time, and another daemon then takes
+/// over.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILeader

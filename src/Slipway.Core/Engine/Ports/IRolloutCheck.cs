@@ -1,6 +1,6 @@
 namespace Slipway.Core.Ports;
 
-/// <summary>The operator's own check, which must pass before a rollout takes a node down.</summary>
+/// <summary>A check that the operator supplies. It must pass before a rollout takes a node down.</summary>
 internal interface IRolloutCheck
 {
     /// <summary>How long the check may keep failing before the run stops.</summary>

@@ -34,7 +34,9 @@ public sealed record PhaseStarted(string Phase, string Title, int Number, int Of
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PhaseFinished(string Phase, PhaseOutcome Outcome, TimeSpan Elapsed, string? Message = null) : RunEvent
 {
-    /// <summary>True if the phase has failed only because the run stops by design for an operator's confirmation.</summary>
+    /// <summary>
+    /// True if the phase ended only because the run stops on purpose to get an operator's confirmation, such as of a fingerprint.
+    /// </summary>
     internal bool IsPlannedStop { get; init; }
 }
 

@@ -9,7 +9,8 @@ namespace Slipway.Core.Rollouts;
 internal static class BootLosses
 {
     /// <summary>
-    /// Returns the upgrade in which the node lost kernel arguments or extensions, if Slipway still keeps the node cordoned.
+    /// Returns the record of an upgrade in which the node lost kernel arguments or extensions. Returns null if there is none, or if Slipway
+    /// no longer keeps the node cordoned.
     /// </summary>
     public static UpgradeRecord? FindHeld(NodeSpec node, ObservedState observed)
     {
@@ -23,8 +24,8 @@ internal static class BootLosses
     }
 
     /// <summary>
-    /// Describes the kernel arguments and extensions that the node lacks after a reboot, or returns null. It checks only those that the
-    /// spec still wants, and that the node had before the reboot or lost in the upgrade for which it is kept cordoned.
+    /// Describes the kernel arguments and extensions that the node lacks after a reboot, or returns null. An item counts if the spec still
+    /// wants it and the node either had it before the reboot or lost it in the earlier upgrade <paramref name="held"/>.
     /// </summary>
     public static string? Find(ClusterSpec spec, NodeSpec node, NodeObservation before, NodeObservation seen, UpgradeRecord? held)
     {

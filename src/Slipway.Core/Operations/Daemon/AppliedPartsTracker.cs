@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Slipway.Core.Daemon;
 
 /// <summary>
-/// Tracks which version of each of the <see cref="SpecParts"/> was applied last, based on the parts for which a check finds no pending
-/// change. Their checksums are stored in the daemon record. The configs contain secrets, so they are kept only in memory.
+/// Tracks which version of each of the <see cref="SpecParts"/> was applied last. A part counts as applied when a check finds no pending
+/// change for it. Checksums are stored in the daemon record; machine configs contain secrets and are kept only in memory.
 /// </summary>
 internal sealed class AppliedPartsTracker
 {

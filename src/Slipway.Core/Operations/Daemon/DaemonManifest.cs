@@ -17,8 +17,8 @@ public sealed record DaemonFile(string Path, string Key, string Source, ReadOnly
 }
 
 /// <summary>
-/// The Kubernetes objects that run 'slipway serve' inside the cluster that it manages. Like every command, the daemon signs its client
-/// certificates with the cluster's secrets. The exception is a daemon that only observes, through service accounts.
+/// The Kubernetes objects that run 'slipway serve' inside the cluster that it manages. The daemon normally signs its client certificates
+/// with the cluster's secrets, as every command does. A daemon that only observes can use service accounts instead.
 /// </summary>
 /// <param name="Files">The files to mount, starting with the spec.</param>
 /// <param name="Nodes">The nodes that may run the daemon; empty to use the control planes, which have the cluster's keys anyway.</param>

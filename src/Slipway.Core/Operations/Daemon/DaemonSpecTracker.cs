@@ -8,7 +8,7 @@ internal sealed class DaemonSpecTracker(string checksum, bool isEdited)
 {
     private bool _isEdited = isEdited;
 
-    /// <summary>The daemon record from when this spec was first seen, or was last the active spec.</summary>
+    /// <summary>The daemon record as it was when it last named this spec. If it never has, the first record that was read.</summary>
     private DaemonRecord? _known;
 
     public string Checksum => checksum;

@@ -12,7 +12,8 @@ internal abstract record Reinstall(string Node)
     public sealed record Refused(string Node, string Reason) : Reinstall(Node);
 
     /// <summary>
-    /// Too little is known about the cluster to plan. An earlier request stays open, and is planned again before it runs.
+    /// Too little of the cluster could be observed to plan the reinstall. An earlier approval request stays open, and its plan is computed
+    /// again before it runs.
     /// </summary>
     public sealed record Unseen(string Node, string Reason) : Reinstall(Node);
 
@@ -128,7 +129,8 @@ internal static class ReinstallPlanner
             return "any machine can claim this hardware identity, and would join as this node";
         }
 
-        // Talos cordons a node during every graceful reset, so its cordon does not show whether the node should return.
+        // Ignore a cordon that Talos set. Talos cordons a node during every graceful reset, so that cordon does not mean that an operator
+        // wants the node out of service.
         if (registered is { IsCordoned: true, IsCordonedByTalos: false })
         {
             return "it was cordoned, so it may have been taken out on purpose";

@@ -9,8 +9,8 @@ internal sealed class ReinstallScheduler
     private const string NeedsWindow = "its plan has an upgrade or a reboot, which waits for a maintenance window";
 
     /// <summary>
-    /// How often a machine that waits for an approval is checked. It may create a new key, which no watch reports, and the plan must match
-    /// the fingerprint on its console.
+    /// How often to check a machine that waits for an approval. The machine may generate a new key, which no watch reports, and the plan
+    /// must have the fingerprint that its console shows.
     /// </summary>
     private static readonly TimeSpan s_keyInterval = TimeSpan.FromMinutes(1);
 
@@ -68,7 +68,10 @@ internal sealed class ReinstallScheduler
             NextTry = new[] { state.NextTry, _windowOpens, _requests.Count > 0 ? _now + s_keyInterval : null }.Min(),
         };
 
-    /// <summary>Keeps the UUID of a node without an identity in the spec, because the install deletes the Node that reports it.</summary>
+    /// <summary>
+    /// Saves the machine's UUID if the spec has no identity for the node. The install deletes the Kubernetes Node, which is the other
+    /// source of that UUID.
+    /// </summary>
     private void RememberUuid(Reinstall.Prepared reinstall, ClusterSpec spec)
     {
         var name = reinstall.Request.Node;
@@ -78,7 +81,9 @@ internal sealed class ReinstallScheduler
         }
     }
 
-    /// <summary>Makes the reinstall due, or holds it for an approval or a maintenance window.</summary>
+    /// <summary>
+    /// Selects the reinstall to run now, or postpones it until it is approved and any required maintenance window is open.
+    /// </summary>
     private void Schedule(Reinstall.Prepared reinstall, ClusterSpec spec)
     {
         var request = reinstall.Request;

@@ -5,7 +5,7 @@ namespace Slipway.Core.Daemon;
 /// <summary>Finds the reasons that prevent the daemon from making any change.</summary>
 internal static class RepairBlocks
 {
-    /// <summary>How an operator ends a hold.</summary>
+    /// <summary>The advice that tells an operator how to let the daemon resume its repairs.</summary>
     private const string Remedy = "'slipway up' ends this hold, and so does 'slipway resume --all'";
 
     /// <returns>The reason for the hold; null unless an operator has paused the daemon or run a command that puts it on hold.</returns>

@@ -66,7 +66,7 @@ internal sealed class RepairChoice
         _runsAllPhases = _held.Count == 0 && Disturbs;
         Desired = _runsAllPhases ? spec : Narrow(process.InForce);
 
-        // If only some actions run, the desired state may have other configs than the spec, so plan its actions again.
+        // If only some actions run, Desired may contain previously applied configs instead of the spec's, so the actions are planned again.
         var actions = _runsAllPhases || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions;
         Plan = new Plan(actions, []);
     }
@@ -106,8 +106,9 @@ internal sealed class RepairChoice
     private DateTimeOffset? NextWindow => Disruptions.ClosedUntil(_spec.Spec.MaintenanceWindows, _now);
 
     /// <summary>
-    /// True if the run includes this phase. A disruptive plan that is allowed entirely runs all phases of 'up'. Otherwise only the phases
-    /// with actions run, because the others would wait for held actions or fail on unrelated problems.
+    /// True if the run includes this phase. If the plan is disruptive and no action is postponed, all phases of 'up' run. Otherwise only
+    /// the connect and preflight phases and the phases with actions run, because the others would wait for postponed actions or fail on
+    /// unrelated problems.
     /// </summary>
     public bool Needs(string phase) =>
         _runsAllPhases || phase is PhaseIds.Connect or PhaseIds.Preflight || _allowed.Exists(action => action.Phase == phase);
@@ -124,7 +125,9 @@ internal sealed class RepairChoice
         }
     }
 
-    /// <summary>Holds the actions that 'up' would also skip or defer, and all changes of a new spec that affects a missing node.</summary>
+    /// <summary>
+    /// Postpones the actions that 'up' would also skip or defer. If a new spec affects a missing node, postpones all its changes.
+    /// </summary>
     private void HoldForMissingNodes()
     {
         foreach (var missing in NodeCondition.DecideAll(_spec, _observed).Where(condition => condition.IsMissing))
@@ -165,7 +168,8 @@ internal sealed class RepairChoice
     }
 
     /// <summary>
-    /// Holds a node's config while another action of that node is held, because the config includes its images and settings.
+    /// Postpones a node's config change while another action of that node is postponed, because the config includes that action's images
+    /// and settings.
     /// </summary>
     private void HoldDependentConfigs()
     {
@@ -177,7 +181,7 @@ internal sealed class RepairChoice
         );
     }
 
-    /// <summary>If one change of a new spec is held, holds all its other changes too.</summary>
+    /// <summary>If one change of a new spec is postponed, postpones all its other changes too.</summary>
     private void HoldRestOfNewSpec()
     {
         if (_held.Find(held => _rules.IsChange(held.Action)) is not { } first)
@@ -191,8 +195,8 @@ internal sealed class RepairChoice
     }
 
     /// <summary>
-    /// Holds the actions that another daemon must perform, and the disruptive actions that depend on them. Other nodes in the same phase
-    /// proceed, but Kubernetes is upgraded after Talos and in a fixed order.
+    /// Postpones the actions that another daemon must perform, and the disruptive actions that depend on them. Other nodes in the same
+    /// phase still proceed. Kubernetes upgrades wait, because they follow the Talos upgrades and have a fixed order.
     /// </summary>
     /// <returns>True if an action is left to another daemon.</returns>
     private bool HoldForOtherDaemon(Func<PlannedAction, string?> hold)
@@ -215,8 +219,8 @@ internal sealed class RepairChoice
     }
 
     /// <summary>
-    /// Uncordons the nodes that an interrupted run cordoned and whose reboot is held. 'up' would uncordon them only after the reboot, and a
-    /// validator must not stay down until then.
+    /// Uncordons the nodes that an interrupted run cordoned and whose reboot is postponed. 'up' would uncordon them only after the reboot,
+    /// and a validator must not stay down until then.
     /// </summary>
     private void UncordonWaitingNodes()
     {
@@ -240,8 +244,8 @@ internal sealed class RepairChoice
             .FirstOrDefault(failure => failure.IsAbout(action) || (failure.IsRisky && IsBlockedBy(action, failure)));
 
     /// <summary>
-    /// True if a risky failure blocks the action. The failed node also stays cordoned, because its validator may have lost a disk or a
-    /// kernel argument.
+    /// True if the failure of a risky action blocks this action: one in the same phase, a disruptive one, or the uncordon of the failed
+    /// node. That node stays cordoned because its validator may have lost a disk or a kernel argument.
     /// </summary>
     private static bool IsBlockedBy(PlannedAction action, RepairFailure failure) =>
         action.Phase == failure.Phase
@@ -296,7 +300,10 @@ internal sealed class RepairChoice
         };
     }
 
-    /// <summary>Plans restoring a node's last applied config while a new spec is held; null if that is unnecessary or unsafe.</summary>
+    /// <summary>
+    /// Plans the action that restores a node's last applied config while the changes of a new spec are postponed. Returns null if that is
+    /// unnecessary or unsafe.
+    /// </summary>
     private PlannedAction? PlanRepair(NodeSpec node, Sensitive live, Sensitive applied)
     {
         if (

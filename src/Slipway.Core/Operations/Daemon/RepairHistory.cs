@@ -20,8 +20,8 @@ internal static class RepairHistory
 
     /// <summary>Records a new spec. Forgets the failures of actions that never started, because the new spec may fix their cause.</summary>
     /// <param name="folder">
-    /// The daemon's state directory. A spec that an operator applied from this directory is an earlier version of the daemon's spec, so its
-    /// hold is cleared.
+    /// The daemon's state directory. If an operator applied a spec from this same directory, it was an earlier version of the daemon's
+    /// spec, so the daemon stops waiting for that spec.
     /// </param>
     public static DaemonRecord Adopt(DaemonRecord record, string checksum, string folder)
     {
@@ -101,9 +101,8 @@ internal static class RepairHistory
     }
 
     /// <summary>
-    /// Handles a failure whose action is no longer pending, or whose image has already failed on the node. A risky action then took effect
-    /// despite its failure, so the daemon stops retrying to avoid repeating the harm. For any other action, returns null to forget the
-    /// failure.
+    /// Resolves a failure whose action is no longer pending or cannot be retried. Returns null to forget the failure, unless the action was
+    /// risky. A risky action may have left its target broken, so its failure is kept and the daemon stops retrying.
     /// </summary>
     private static RepairFailure? Settle(RepairFailure failure) => failure.IsRisky ? failure with { NextTry = null } : null;
 
@@ -124,8 +123,8 @@ internal static class RepairHistory
         };
 
     /// <summary>
-    /// True if both repairs are the same action. One shared setting is enough, because a repair may have made only part of a config's
-    /// changes.
+    /// True if the second repair repeats the first. They need only one setting in common, because a repair may have made only part of a
+    /// config's changes.
     /// </summary>
     private static bool IsRepeatedBy(DoneRepair repair, DoneRepair again) =>
         repair.Id == again.Id && (again.Settings.Count == 0 || repair.Settings.Intersect(again.Settings).Any());

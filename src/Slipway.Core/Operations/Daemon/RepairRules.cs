@@ -128,8 +128,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         : null;
 
     /// <summary>
-    /// Returns why the daemon must not set the node's taints, or null. It may restore the taints that the node's config already has,
-    /// because a new Node gets no labels until it has them.
+    /// Returns why the daemon must not set the node's taints, or null. Restoring the taints that are already in the node's config is
+    /// allowed, because a newly registered Node gets no labels until it has those taints.
     /// </summary>
     private string? FindTaintObstacle(NodeSpec node)
     {
@@ -166,7 +166,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             return $"someone is testing or has staged a config on {node.Name}";
         }
 
-        // 'slipway xdp mode observe' also works without the Kubernetes API, in which case it cannot put the daemon on hold.
+        // Never make the XDP filter drop more packets. An operator may have run 'slipway xdp mode observe' while the Kubernetes API was
+        // down, and the daemon would have no record of that.
         var live = seen.ActiveConfig ?? seen.Config;
         if (IsConfig(action) && live is not null && FilterSettings.DropsMore(wanted, live))
         {

@@ -27,7 +27,8 @@ public sealed record RepairState
     public IReadOnlyList<RepairFailure> Failures { get; init; } = [];
 
     /// <summary>
-    /// The next time at which a backoff ends, a maintenance window opens, or a new spec's debounce ends; null if there is none.
+    /// The earliest time at which a backoff ends, a maintenance window opens, or a new spec has been unchanged for long enough to apply;
+    /// null if there is none.
     /// </summary>
     public DateTimeOffset? NextTry { get; init; }
 
@@ -41,7 +42,7 @@ public sealed record RepairState
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HeldRepair(string Target, string Summary, HeldKind Kind, string Reason);
 
-/// <summary>What a held repair waits for.</summary>
+/// <summary>What a postponed repair waits for.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum HeldKind
 {

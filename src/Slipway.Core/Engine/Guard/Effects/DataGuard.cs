@@ -7,10 +7,9 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Guard.Effects;
 
 /// <summary>
-/// Makes the last check before data is destroyed or a machine gets a node name. It reads the machine's identity and disks again and
-/// compares them with the approved plan, and it asks the cluster whether the name is in use. A drain takes minutes and a prompt may wait
-/// for hours, during which machines can be swapped and other operators can change the cluster. A failed check throws a
-/// <see cref="SlipwayException"/>: Unsafe, or TimedOut if the machine does not respond.
+/// Makes the last check before data is destroyed or a machine gets a node name. It compares the machine's current identity and disks with
+/// the approved plan, and asks the cluster whether the name is in use. Both can change during a drain or an approval prompt. A failed check
+/// throws a <see cref="SlipwayException"/>: Unsafe, or TimedOut if the machine does not respond.
 /// </summary>
 /// <param name="spec">The full spec, including nodes that are being removed and nodes that the run skips.</param>
 /// <param name="lost">Nodes that the operation excluded before the run began.</param>
@@ -153,9 +152,9 @@ internal sealed class DataGuard(
     }
 
     /// <summary>
-    /// Checks the control planes before a restore deletes their etcd data. A restore usually starts without a Kubernetes API, so it cannot
-    /// take the cluster's lease, and another run may have restored etcd since the plan. Every restore reboots the control planes, so a new
-    /// boot ID reveals such a run.
+    /// Checks the control planes before a restore deletes their etcd data. A changed boot ID shows that another run may have restored etcd
+    /// since the plan, because every restore reboots the control planes. The cluster lease cannot prevent that, because a restore usually
+    /// starts without a Kubernetes API.
     /// </summary>
     /// <param name="hadQuorum">Whether etcd had a quorum when the plan was made.</param>
     public async Task CheckRestoreAsync(
@@ -225,7 +224,8 @@ internal sealed class DataGuard(
             await nodes.ObserveEtcdAsync(cancellationToken);
         }
 
-        // A voting validator must not be installed without this check. While etcd runs, the API is expected back, so wait.
+        // Installing a voting validator requires the Kubernetes API, to check that its node name is free. While etcd runs, the API is
+        // expected to recover, so wait for it.
         if (node.Client.Votes() && latest.Cluster.HasEtcdMembers)
         {
             await api.AwaitApiAsync(cancellationToken);
@@ -251,8 +251,8 @@ internal sealed class DataGuard(
     }
 
     /// <summary>
-    /// Returns a refusal for data loss that none of the node's approved actions shows. All of the node's actions count because, for
-    /// example, the disk may be listed under the config change that precedes an upgrade.
+    /// Returns a refusal for data loss that none of the node's approved actions shows. It checks all of them because, for example, the plan
+    /// may list a disk under the config change that precedes an upgrade.
     /// </summary>
     private ChangeRefusal? FindUnapprovedLoss(PlannedAction action, IEnumerable<PlannedDisk> disks)
     {

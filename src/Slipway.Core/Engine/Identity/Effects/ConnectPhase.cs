@@ -77,7 +77,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     private async Task ObserveAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        // A control plane that responds may still be outside the etcd cluster of the others.
+        // Query etcd even if all nodes are running, because a control plane may not belong to the same etcd cluster as the others.
         if (!AreAllRunning() || run.Facts.Nodes.Values.Any(seen => seen.EtcdMemberId is not null))
         {
             await NodeFacts.For(run).ObserveEtcdAsync(cancellationToken);

@@ -95,7 +95,8 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             return new(text, AdvisedCommand.Reprovision(wiped.Node.Name, needsFingerprint: false).With(options));
         }
 
-        // Another machine may have been confirmed on this command line, and a new command would lack that confirmation.
+        // If a machine is already confirmed, suggest repeating the same command. Its confirmation may be on this command line, and a new
+        // command would lack it.
         return desired.ActiveNodes.Any(IsConfirmed)
             ? NextStep.Do(new ManualStep.Retry(options), $"{text} the same command with {options}")
             : new(text, AdvisedCommand.Up.With(options));

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Checks the structure of etcd's database, which Talos does only after a restore has wiped the members. The rules are those of bbolt
-/// 1.4.3 (tx_check.go; the layout is in internal/common) and <see cref="EtcdRevisions"/>. bbolt has no checksum for values.
+/// Checks the structure of etcd's database before a restore, because Talos checks it only after the members have been wiped. The rules are
+/// those of bbolt 1.4.3 (tx_check.go; the layout is in internal/common) and <see cref="EtcdRevisions"/>. bbolt has no checksum for values.
 /// </summary>
 internal sealed class BoltPages
 {
@@ -121,7 +121,7 @@ internal sealed class BoltPages
     {
         var page = subtree.Page;
         Require(page.Type is PageType.Branch or PageType.Leaf);
-        // Backwards, because each key is the upper bound of the element before it.
+        // Visit the elements in reverse order, because each key is the upper bound of the preceding element.
         var upperBound = subtree.UpperBound;
         for (var index = page.Count - 1; index >= 0; index--)
         {

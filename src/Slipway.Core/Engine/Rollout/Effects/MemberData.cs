@@ -58,9 +58,9 @@ internal static class MemberData
         node.CopyFileAsync($"{EtcdSurvey.DatabaseFolder}/{EtcdSurvey.DatabaseFile}", target, cancellationToken);
 
     /// <summary>
-    /// True to request a snapshot; false to copy the database file. Talos blocks a snapshot request while etcd is not running, and older
-    /// etcd versions cannot snapshot a learner. An unresponsive member is copied only if there is no quorum: it then commits nothing and
-    /// may never respond. With a quorum it may be writing, which would make a copy inconsistent.
+    /// True to request a snapshot; false to copy the database file. The file is copied if etcd is not running, because Talos then blocks
+    /// snapshot requests, and for a learner, which older etcd versions cannot snapshot. For an unresponsive member it is copied only if
+    /// there is no quorum, because with a quorum the member may be writing to the file.
     /// </summary>
     public static bool GivesSnapshot(EtcdNode member, bool lacksQuorum) =>
         member.IsUnresponsive ? !lacksQuorum : member is { Status.IsLearner: false } or { IsLate: true };

@@ -102,7 +102,9 @@ internal enum ValidatorRank
     /// </summary>
     Holder,
 
-    /// <summary>The validator or its partner is down or behind, so the wait for its turn may be long.</summary>
+    /// <summary>
+    /// The validator or the other validator of its pair is down or behind, so it may be long before this validator can be stopped.
+    /// </summary>
     Delayed,
 
     DelayedHolder,

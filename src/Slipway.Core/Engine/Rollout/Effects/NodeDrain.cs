@@ -81,8 +81,8 @@ internal sealed class NodeDrain(
         var others = desired.Spec.Nodes.Except(next).Where(node => desired.Concerns(node.Name));
         foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
         {
-            // If an earlier run took several nodes down together, first finish those that still need the change, without waiting for this
-            // node.
+            // If an earlier run also cordoned some of the next nodes, do not wait for this node. Those nodes are already down and still
+            // need the change, so they are finished first.
             var hasInterruptedNext = next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true });
             if (!hasInterruptedNext)
             {
@@ -175,7 +175,8 @@ internal sealed class NodeDrain(
                 IReadOnlyList<ClusterPod> pods = [];
                 await CallApiAsync(async asking => pods = await agents.ListAsync(asking), token);
 
-                // Without a CNI, no node and no agent is ready. So this node is awaited only if another node or agent is ready.
+                // Wait for this node or its agent only if another node or agent is ready. If none is, the cluster may lack a CNI, and
+                // waiting would not help.
                 var reason = latest.Cluster.NodeFor(node) switch
                 {
                     { Ready: false } seen when latest.Cluster.Nodes!.Any(other => other.Ready) => seen.NotReadyReason ?? "not ready",

@@ -63,7 +63,7 @@ internal sealed class RebootSequence(
         var reboot = new Reboot(turn, before, change)
         {
             RanEtcd = ranEtcd,
-            // A control plane whose etcd is down may need a plain reboot as its repair, whatever the state of the other members.
+            // Skip the quorum check for a plain reboot of a control plane whose etcd is already down. The reboot may be what repairs it.
             GuardsEtcd = guardsEtcd && node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade),
             FailedUpgrade = BootLosses.FindHeld(node, latest.Snapshot()),
             Agent = await agents.FindAsync(node, stopBeforeDrain),
@@ -263,8 +263,8 @@ internal sealed class RebootSequence(
         CancellationToken cancellationToken
     )
     {
-        // An earlier step may already have performed the reboot. The restarted agent then belongs to the current boot and counts as the new
-        // agent.
+        // Choose the agent that the new agent must replace. An agent that restarted during the current boot is already the new one, because
+        // an earlier step may have performed the reboot.
         var previous = restarted is not null && restarted.BootId != booted.BootId ? restarted.Pod : reboot.Agent;
 
         // Do not wait for an agent that was already broken before any run took its node down. A later phase of this run may be what repairs

@@ -11,7 +11,10 @@ namespace Slipway.Core.Etcd.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SnapshotFile
 {
-    /// <summary>The minimum page size of a database. A snapshot's checksum follows the last page (etcd: client/v3/snapshot).</summary>
+    /// <summary>
+    /// The smallest possible page size of an etcd database, in bytes. It is used to detect a snapshot's checksum, which follows the last
+    /// page (etcd: client/v3/snapshot).
+    /// </summary>
     private const int Sector = 512;
 
     /// <summary>Downloads a snapshot of a node's etcd, and saves it after verifying its checksum.</summary>

@@ -20,7 +20,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     /// <summary>The limit for the files in one ConfigMap or Secret. It stays a little below Kubernetes' limit of 1 MiB.</summary>
     private const int MaxBytes = 1000 * 1024;
 
-    /// <summary>True to omit the secrets file and the chart.</summary>
+    /// <summary>True for a daemon that runs without the cluster's keys. The secrets file and the chart are then omitted.</summary>
     internal bool IsKeyless { get; init; }
 
     /// <summary>The nodes whose installer is a local archive, which is far too large to include with the other files.</summary>

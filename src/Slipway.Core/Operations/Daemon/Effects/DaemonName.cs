@@ -6,9 +6,9 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>
-/// A daemon's name in Leases, which is unique among running daemons. It is derived from a file lock in the state directory. The kernel
-/// releases that lock when a process dies, but not when it is frozen. A restarted daemon therefore reuses a name, and that name's Lease,
-/// only if the previous process is dead.
+/// A daemon's name in Leases, which is unique among running daemons. The name is derived from a file lock in the state directory, which the
+/// kernel releases when a process dies but not when it is frozen. A restarted daemon therefore gets its previous name, and with it its
+/// Lease, only if the previous process is dead.
 /// </summary>
 internal sealed class DaemonName : IDisposable
 {

@@ -13,8 +13,8 @@ namespace Slipway.Core.Daemon;
 internal static class KeylessCheck
 {
     /// <summary>
-    /// What this check cannot cover. Machine configs and the Helm release contain secret keys, and the rest requires running a command in a
-    /// pod or reading a node's file.
+    /// Lists what this check skips, for display. Machine configs and the Helm release contain secret keys. The other items require running
+    /// a command in a pod or reading a node's file.
     /// </summary>
     public const string LeftOut =
         "machine configs, images, Cilium's values and objects, whether policies are in force, the XDP filter, and the validators' RPC";
@@ -46,7 +46,7 @@ internal static class KeylessCheck
             Unknown = [.. UnknownParts.Find(desired, observed).Where(part => !IsUnreadConfig(part))],
             Problems = [.. unmet.OfType<UnmetVerification>()],
             LeftoverAdvice = leftovers,
-            // The other refusals need machine configs.
+            // Only this refusal can be evaluated without the machine configs.
             Refusals = PolicyRefusals.FindAuditOverride(desired, observed) is { } refusal ? [refusal] : [],
         };
         return ClusterStatus.From(run, observed, pending) with

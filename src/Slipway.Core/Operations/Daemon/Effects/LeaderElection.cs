@@ -17,9 +17,9 @@ public sealed record LeaderState(string Me, string? Leader, bool Leads)
 }
 
 /// <summary>
-/// Elects one leading daemon with a Lease. Other daemons take the Lease once they have seen it unchanged for its whole duration. Without a
-/// renewal, the leader stops acting after two thirds of that duration, counted from before it sent its last renewal. The machines' clocks
-/// therefore need not agree.
+/// Elects a leader among the daemons with a Lease. Another daemon takes the Lease once it has seen it unchanged for the whole lease
+/// duration. The leader stops acting earlier: two thirds of that duration after it sent its last successful renewal. Both measure elapsed
+/// time, so their clocks need not agree.
 /// </summary>
 /// <param name="node">The node that this daemon runs on; null for a machine outside the cluster.</param>
 internal sealed class LeaderElection(string name, string? node, TimeSpan duration, TimeProvider time)

@@ -9,8 +9,8 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
         IDisposable
 {
     /// <summary>
-    /// With two seconds between attempts, this allows about a minute: enough for an API server to restart after its control plane got a new
-    /// config.
+    /// The maximum number of attempts to save a run in the cluster. At two-second intervals they span about a minute, which is enough for
+    /// an API server to restart after a config change.
     /// </summary>
     private const int MaxAttempts = 30;
 

@@ -13,8 +13,8 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
     public CancellationToken Ended => _ended.Token;
 
     /// <summary>
-    /// True if the term has ended. Reads the clocks, because the timer behind <see cref="Ended"/> fires late in a process that was frozen
-    /// or starved of CPU.
+    /// True if the period of leadership has ended. Reads the clocks directly, because the timer behind <see cref="Ended"/> fires late in a
+    /// process that was frozen or starved of CPU.
     /// </summary>
     public bool IsOver
     {
@@ -38,6 +38,6 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Ends the term. A run can still query it afterwards.</summary>
+    /// <summary>Ends the period of leadership. A run can still query this object afterwards.</summary>
     public void Dispose() => _ended.Cancel();
 }

@@ -64,8 +64,8 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new DaemonHostNode(spec, runsOn).IsKnown;
 
     /// <summary>
-    /// True if handing the leadership to another replica could help. False if that replica would be unable to perform the same actions, so
-    /// that the two would hand over to each other forever.
+    /// True if another replica might be able to perform the actions that this daemon cannot. Otherwise the leader must not hand over, or
+    /// the replicas would pass the leadership back and forth forever.
     /// </summary>
     public bool CanHandOverHelp(ClusterSpec spec, Plan pending) =>
         new DaemonHostNode(spec, runsOn).IsKnown && pending.Actions.All(action => FindMissingArchive(spec, action) is null);
@@ -135,7 +135,8 @@ public enum LeaderWish
     Lead,
 
     /// <summary>
-    /// Only a change to the daemon's own node is left. The daemon remains the leader until a daemon on another node is ready to take over.
+    /// The only pending change would take down the node that this daemon runs on. The daemon remains the leader until a daemon on another
+    /// node is ready to take over.
     /// </summary>
     HandOver,
 }

@@ -113,7 +113,8 @@ public sealed partial class Repairer
             return record;
         }
 
-        // Record which parts of the spec are applied even during a pause or the debounce, because manual edits may follow immediately.
+        // Record the applied parts of the spec even while the daemon is paused or waits for a new spec to settle. Someone may edit the
+        // cluster by hand before the next check.
         record = _inForce.Learn(record, review.Desired, review.Pending);
         var isActive = record.Spec == checksum && record.Pause is null;
         return isActive ? RepairHistory.Review(record, review.Pending, review.Now) : record;
@@ -160,7 +161,7 @@ public sealed partial class Repairer
         return new Proposal(choice.Plan, phases) { Desired = choice.Desired };
     }
 
-    /// <param name="Reinstall">Null for a repair.</param>
+    /// <param name="Reinstall">The reinstall to perform; null if the run is a repair.</param>
     /// <param name="AppliesSpec">True if the run starts or continues to apply a new spec.</param>
     private sealed record DueRun(Proposal Proposal, Reinstall.Prepared? Reinstall, bool AppliesSpec = false);
 
@@ -174,7 +175,9 @@ public sealed partial class Repairer
         DateTimeOffset Now
     )
     {
-        /// <summary>The stored record. If it could not be read, only the last known pause and failures.</summary>
+        /// <summary>
+        /// The daemon record from the cluster. If it could not be read, a record with only the last known pause and failures.
+        /// </summary>
         public required DaemonRecord Record { get; init; }
 
         /// <summary>Why too little is known about the cluster to act; null if enough is known.</summary>

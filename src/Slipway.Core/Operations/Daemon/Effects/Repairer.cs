@@ -42,7 +42,7 @@ public sealed partial class Repairer(TimeProvider time)
     /// </summary>
     public Func<PlannedAction, string?> Hold { get; set; } = _ => null;
 
-    /// <summary>False if no other daemon would perform the actions that <see cref="Hold"/> holds back.</summary>
+    /// <summary>False if no other daemon could perform the actions for which <see cref="Hold"/> returns a reason.</summary>
     internal bool CanHandOver { get; set; } = true;
 
     /// <summary>Removes secrets from an error's message before it is kept in the cluster.</summary>

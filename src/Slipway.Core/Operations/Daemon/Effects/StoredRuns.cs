@@ -113,7 +113,8 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
         PrivateFiles.Guard(path, () =>
         {
             Delete(draft);
-            // Encrypt the configs here, because a daemon in the cluster has unencrypted secrets even if the operator uses SOPS.
+            // Encrypt the machine configs here if the operator uses SOPS. A daemon in the cluster has unencrypted secrets, so it has not
+            // encrypted them.
             WriteFiles(draft, files.Select(file => SealedConfig.Seal(desired, file)));
             Delete(path);
             Directory.Move(draft, path);
