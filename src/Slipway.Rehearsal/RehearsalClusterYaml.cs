@@ -61,7 +61,7 @@ internal static class RehearsalClusterYaml
         // CpuLayout assumes 64 CPUs, and these two machine kinds have a different number.
         var layoutFits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
         var cpus = options.HasCpuLayout && layoutFits ? $", cpus: {CpuLayout}" : "";
-        // No validator runs here to report stakes, and a real agent must not contact any other host.
+        // A real agent queries this URL for stake data. Give it a loopback address, because a rehearsal must not contact any other host.
         var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
         var settings = options.GuardsFloods ? "mode: guard" : $"mode: observe, stake: {{rpc: \"{stake}\"}}";
         text.Append(
@@ -136,7 +136,10 @@ internal static class RehearsalClusterYaml
 
     private const string CpuLayout = """{housekeeping: "0-1,32-33", network: "2-3,34-35", workload: "4-31,36-63", governor: performance}""";
 
-    /// <summary>The installer that is declared to contain the filter extension. A rehearsed node can pull any image reference.</summary>
+    /// <summary>
+    /// The installer image that the spec declares to contain the packet filter extension. It need not exist, because simulated nodes can
+    /// pull any image reference.
+    /// </summary>
     private const string FilterInstaller = "registry.example/installer-slipway-xdp";
 
     /// <summary>

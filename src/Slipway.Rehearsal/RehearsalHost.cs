@@ -88,8 +88,8 @@ public sealed class RehearsalHost : IAsyncDisposable
     public bool RunsAgents => _simulation.Agents is not null;
 
     /// <summary>
-    /// Sets the clock of clients that do not share the machines' clock. Certificate validity and the try mode timeout then follow the
-    /// clients' clock, because the machines' time could jump past the timeout before a client has checked the config.
+    /// Sets the clock of clients that do not use the machines' virtual clock. Certificate validity and the try mode timeout then follow
+    /// this clock. Otherwise virtual time could jump past the timeout before a client has checked the config.
     /// </summary>
     internal void ServeClientsOn(TimeProvider clock) => _simulation.ClientsClock = clock;
 

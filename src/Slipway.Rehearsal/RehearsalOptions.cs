@@ -19,10 +19,12 @@ public sealed record RehearsalOptions
     /// <summary>Custom machine names, control planes first. If empty, the machines are named cp1, cp2, … and w1, w2, ….</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
-    /// <summary>A release of <see cref="TalosRelease.Supported"/>, or of the next minor.</summary>
+    /// <summary>
+    /// The Talos version that the machines boot: one of <see cref="TalosRelease.Supported"/>, or a release of the next minor version.
+    /// </summary>
     public required ReleaseVersion Talos { get; init; }
 
-    /// <summary>Nodes that boot another version, by name.</summary>
+    /// <summary>The Talos version of each node that does not boot the common version, by node name.</summary>
     public IReadOnlyDictionary<string, ReleaseVersion> TalosByNode { get; init; } = new Dictionary<string, ReleaseVersion>();
 
     /// <summary>Names of the machines that boot with BIOS and GRUB; the others boot unified kernel images.</summary>
@@ -34,7 +36,7 @@ public sealed record RehearsalOptions
     /// <summary>Names of the machines whose loopback address changes when their config replaces DHCP with a static address.</summary>
     internal string[] Leased { get; init; } = [];
 
-    /// <summary>Changes the hardware of the machine with this name, after <see cref="Kinds"/>.</summary>
+    /// <summary>Customizes a machine's hardware, given its name. Runs after <see cref="Kinds"/> has been applied.</summary>
     internal Func<string, NodeHardware, NodeHardware>? Equip { get; init; }
 
     /// <summary>The hardware variants that make machines differ from the default machine.</summary>
@@ -64,7 +66,10 @@ public sealed record RehearsalOptions
     /// </summary>
     internal Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
-    /// <summary>Whether an installer with unknown content is assumed to contain the extension of each ExtensionServiceConfig.</summary>
+    /// <summary>
+    /// Whether an installer image with unknown content is assumed to contain every extension that an ExtensionServiceConfig document
+    /// configures.
+    /// </summary>
     internal bool AssumesServices { get; init; }
 
     /// <summary>Objects that an operator would create with kubectl. They exist as soon as Kubernetes starts.</summary>
@@ -81,7 +86,10 @@ public sealed record RehearsalOptions
     /// </summary>
     public bool Filter { get; init; }
 
-    /// <summary>Whether the filter is in mode guard without a stake source, as 'init' writes it; only with <see cref="Filter"/>.</summary>
+    /// <summary>
+    /// Whether the spec puts the packet filter in guard mode without a stake source, as 'init' does. Applies only if <see cref="Filter"/>
+    /// is set.
+    /// </summary>
     internal bool GuardsFloods { get; init; }
 
     /// <summary>Whether <see cref="RehearsalHost.ClusterYaml"/> has a 'policies' key that opens the port range Agave needs.</summary>

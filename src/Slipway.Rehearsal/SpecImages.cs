@@ -21,7 +21,9 @@ public static class SpecInstallers
     public static Func<string, IReadOnlyList<string>?> ArgumentsIn(string path) =>
         image => Find(path, image) is { IsBuiltHere: true } known ? ListArguments(known) : null;
 
-    /// <summary>Like <see cref="ArgumentsIn"/>, but treats every installer as built for the spec.</summary>
+    /// <summary>
+    /// Like <see cref="ArgumentsIn"/>, but assumes that every installer contains the kernel arguments that the spec requests.
+    /// </summary>
     internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) =>
         image => Find(path, image) is { } known ? ListArguments(known) : null;
 

@@ -75,7 +75,7 @@ public enum Reason : byte
     /// <summary>The gossip message has more values or prunes than the protocol allows.</summary>
     GossipCount = 24,
 
-    /// <summary>A prune whose sender differs from its signer.</summary>
+    /// <summary>A gossip prune message whose sender differs from its signer.</summary>
     GossipOrigin = 25,
 
     /// <summary>No shred has this size.</summary>
@@ -102,10 +102,10 @@ public enum Reason : byte
     /// <summary>The QUIC header is not valid for a packet sent to a server.</summary>
     QuicHeader = 33,
 
-    /// <summary>A client's Initial shorter than RFC 9000 allows.</summary>
+    /// <summary>A client's QUIC Initial packet is shorter than RFC 9000 allows.</summary>
     QuicInitialSize = 34,
 
-    /// <summary>Not a transaction.</summary>
+    /// <summary>The payload's length or signature count is not valid for a Solana transaction.</summary>
     Transaction = 35,
 
     /// <summary>The packet exceeds its source's rate limit.</summary>

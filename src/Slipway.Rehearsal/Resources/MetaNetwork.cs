@@ -51,7 +51,8 @@ internal static class MetaNetwork
             return true;
         }
 
-        // Older Talos versions send a missing setting as 0, which the kernel refuses for these two (Linux: bond_options.c).
+        // The kernel rejects 0 for lpInterval and adActorSysPrio (Linux: bond_options.c), and older Talos versions send 0 if the setting is
+        // missing.
         var isLacp = bond.TextAt("bondMaster", "mode") == "802.3ad";
         var lacksPriority = isLacp && bond.TextAt("bondMaster", "adActorSysPrio") is null;
         return bond.TextAt("bondMaster", "lpInterval") is not null && !lacksPriority;
@@ -84,7 +85,7 @@ internal static class MetaNetwork
             .Select(item => item.TextAt("address"))
             .OfType<string>();
 
-        // Other routes can rely on a route without a gateway only if its scope is "link".
+        // Keep a route without a gateway only if its scope is "link", because only then does it make other routes' gateways reachable.
         var routes = root.ItemsAt("routes")
             .Where(item => item.TextAt("outLinkName") == name && item.TextAt("table") == "main")
             .Where(item => item.TextAt("gateway") is not null || item.TextAt("scope") == "link")

@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Resources;
 /// The network settings that a machine needs to be reachable, derived from its last config. A link with static addresses is assumed to have
 /// no DHCP, and the switch is assumed to require the bond and the VLAN.
 /// </summary>
-/// <param name="Path">Describes the link's VLAN, bond and NICs, from top to bottom.</param>
+/// <param name="Path">The link and the links below it, as text: VLAN, then bond, then NICs.</param>
 /// <param name="Addresses">The static addresses; empty if the link uses DHCP.</param>
 internal sealed record RequiredNetwork(string Path, IReadOnlyList<string> Addresses, IReadOnlyList<string> Gateways)
 {

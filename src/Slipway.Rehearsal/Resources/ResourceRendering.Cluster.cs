@@ -170,8 +170,8 @@ internal static partial class ResourceRendering
             ));
 
     /// <summary>
-    /// Renders only the operators of Layer2VIPConfig documents. Every control plane has the operator, whether or not it holds the virtual
-    /// IP.
+    /// Renders a virtual IP operator for each Layer2VIPConfig document; other network operators are not simulated. Every control plane has
+    /// this operator, whether or not it holds the virtual IP.
     /// </summary>
     private static IEnumerable<ResourceBody> OperatorSpecs(RehearsedNode node) =>
         from document in node.Active?.DocumentsOf("Layer2VIPConfig") ?? []

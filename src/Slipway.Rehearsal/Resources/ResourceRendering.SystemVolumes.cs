@@ -106,7 +106,8 @@ internal static partial class ResourceRendering
     }
 
     /// <summary>
-    /// Returns a directory's volume id. From Talos 1.14, three more directories can have their own partition and use its label as their id.
+    /// Returns a directory's volume id. From Talos 1.14, the containerd, kubelet and log directories can have their own partition, and
+    /// their id is that partition's label.
     /// </summary>
     private static string VolumeId(RehearsedNode node, string path) =>
         (path, node.Traits.Version.IsAtLeast(1, 14)) switch

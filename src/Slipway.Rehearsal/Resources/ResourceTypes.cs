@@ -155,7 +155,9 @@ internal static class ResourceTypes
         "k8s.ManifestApplyController"
     );
 
-    /// <summary>This type has no instances, because the simulated Kubernetes creates its bootstrap objects itself.</summary>
+    /// <summary>
+    /// Kubernetes bootstrap manifests. Simulated nodes list none, because the simulated Kubernetes creates its bootstrap objects itself.
+    /// </summary>
     public static readonly ResourceType Manifest = new("Manifests.kubernetes.talos.dev", "controlplane", "k8s.ManifestController");
 
     public static readonly IReadOnlyList<string> Namespaces =

@@ -100,7 +100,7 @@ internal static class SpecEncoding
             ),
         ];
 
-    /// <summary>Fields of one type, numbered from 1.</summary>
+    /// <summary>Creates a field for each YAML key, numbered from 1. All the fields use the same encoder.</summary>
     private static Field[] InOrder(Encoder encode, params string[] keys) =>
         [.. keys.Select((key, index) => new Field(index + 1, key, encode))];
 

@@ -73,9 +73,9 @@ internal sealed partial class MachineApi
     }
 
     /// <summary>
-    /// Starts a sequence that takes the node down. If the caller is talosctl, pauses virtual time until talosctl subscribes to events,
-    /// because it hangs if the sequence ends first. talosctl may subscribe after this call, and for a reboot it reconnects one second later
-    /// (Talos: cmd/talosctl/pkg/talos/action).
+    /// Starts a Talos sequence, such as a reboot, that takes the node down. For talosctl, virtual time is paused until it subscribes to
+    /// events, because talosctl hangs if the sequence ends first. It may subscribe only after this call, and for a reboot it reconnects one
+    /// second later (Talos: cmd/talosctl/pkg/talos/action).
     /// </summary>
     /// <returns>The actor id of the sequence.</returns>
     private static string Begin(ServerCallContext context, Func<RehearsedNode, string> sequence, bool isReboot = false)

@@ -87,7 +87,7 @@ internal sealed class CallInterceptor(CallFaultsState faults) : Interceptor
                     }
                     catch (OperationCanceledException) when (call is ServedCall { IsCut: true })
                     {
-                        // The disconnect is reported below, which also covers handlers that return without an exception.
+                        // The node went down or restarted its API. The check below reports this, whether or not the handler threw.
                     }
 
                     return call is ServedCall { IsCut: true }

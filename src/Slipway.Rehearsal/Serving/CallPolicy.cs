@@ -73,7 +73,7 @@ internal static class CallPolicy
         "State/Watch",
     }.ToFrozenSet();
 
-    /// <summary>Methods open to anyone in maintenance mode since 1.13, besides reads.</summary>
+    /// <summary>The methods, besides read-only ones, that any client may call in maintenance mode since Talos 1.13.</summary>
     private static readonly FrozenSet<string> s_inMaintenance = new[]
     {
         "ApplyConfiguration",
@@ -81,7 +81,9 @@ internal static class CallPolicy
         "MDService/Destroy",
     }.ToFrozenSet();
 
-    /// <summary>All methods that the maintenance server up to 1.12 offers to peers outside SideroLink.</summary>
+    /// <summary>
+    /// The methods that Talos 1.12 and older serve in maintenance mode to clients that do not connect through SideroLink.
+    /// </summary>
     private static readonly FrozenSet<string> s_inOldMaintenance = new[]
     {
         "ApplyConfiguration",

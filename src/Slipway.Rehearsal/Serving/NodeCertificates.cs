@@ -24,7 +24,8 @@ internal sealed class NodeCertificates(RehearsedNode node)
     private bool _renewedByFault;
 
     /// <summary>
-    /// Returns the current TLS settings. Returns null if the API is down, or if no control plane has the key of a worker's CA.
+    /// Returns the current TLS settings. Returns null if the API is down, or if the node is a worker and no control plane can sign its
+    /// certificate.
     /// </summary>
     public (BcTlsServerOptions Options, int Generation, NodeApiMode Api)? Now()
     {

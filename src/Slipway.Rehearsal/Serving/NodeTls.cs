@@ -51,7 +51,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 
             await using (stream)
             {
-                // Between the choice of the certificate and here the node may have gone down.
+                // The node may have gone down since its certificate was selected.
                 if (node.ApiGeneration != generation)
                 {
                     connection.Abort();

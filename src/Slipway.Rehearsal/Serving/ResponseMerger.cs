@@ -12,7 +12,9 @@ namespace Slipway.Rehearsal.Serving;
 /// </summary>
 internal static class ResponseMerger
 {
-    /// <summary>Field 1 of a unary response lists its messages; field 1 of a message is its metadata.</summary>
+    /// <summary>
+    /// The protobuf field number of the message list in a unary response. Each message also uses this number for its metadata.
+    /// </summary>
     private const int Messages = 1;
 
     public static async Task<T> MergeAsync<T>(IReadOnlyList<string> names, Func<string, Task<T>> ask)

@@ -34,8 +34,8 @@ internal sealed class ClockUsers
     public TimeSpan Rested => Volatile.Read(ref _running) > 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(Volatile.Read(ref _changed));
 
     /// <summary>
-    /// Whether the thread pool has no work for this clock's users. Queued work and unregistered flows might belong to a user. The queue
-    /// must therefore be empty, and every busy thread must be in a registered flow that does not use this clock.
+    /// Whether no thread pool work can belong to code that uses this clock. This requires an empty queue, and that every busy thread runs
+    /// an async flow known not to use this clock.
     /// </summary>
     public bool AreIdle
     {

@@ -9,7 +9,8 @@ public sealed partial class VirtualClock
     private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(2);
 
     /// <summary>
-    /// The required idle time while a pool thread is busy. That thread may be working for this clock or be blocked indefinitely.
+    /// How long the process must be idle before time jumps if a pool thread is still busy. That thread may be working for this clock, or be
+    /// blocked indefinitely.
     /// </summary>
     private static readonly TimeSpan s_quietBeside = TimeSpan.FromMilliseconds(20);
 
@@ -17,7 +18,7 @@ public sealed partial class VirtualClock
     private static readonly TimeSpan s_quietAtMost = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
-    /// The jump length from which the process must be idle for longer. Such a jump nearly always means that a timeout is about to fire
+    /// Time jumps of at least this length require a longer idle period. Such a jump nearly always means that a timeout is about to fire
     /// before its work has started, which can happen on a loaded machine.
     /// </summary>
     private static readonly long s_farLeap = TimeSpan.FromMinutes(2).Ticks;
@@ -131,7 +132,8 @@ public sealed partial class VirtualClock
             due.Add(timer);
             if (timer.Period > 0)
             {
-                // Move the timer past the current time, so that a period shorter than s_grain fires once per s_grain.
+                // Schedule the next run after the current time, so that a timer whose period is below the clock's resolution (s_grain)
+                // fires only once per step.
                 timer.Due = Math.Max(timer.Due + timer.Period, now + 1);
                 again.Add(timer);
             }

@@ -81,7 +81,8 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
                 return Task.FromResult(_maintenance);
             }
 
-            // If the endpoint closed its connection, it may be rebooting, so search all routes again.
+            // Keep a connection through an endpoint only while it is open. A closed one may mean that the endpoint is rebooting, so all
+            // routes are searched again.
             if (_isDirect || _cluster is { IsOpen: true } || !routes.CanForwardTo(_target))
             {
                 _cluster ??= channels.Connect(_target, credentials.Current());

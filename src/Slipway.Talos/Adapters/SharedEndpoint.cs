@@ -45,7 +45,8 @@ internal sealed class SharedEndpoint(TalosEndpoints endpoints, ClientCredentials
 
             var targets = nodes.Select(NodeConnections.ToTarget).ToList();
             var forwarded = targets.Where(node => !RouteFinder.IsAt(first, node) && routes.CanForwardTo(node)).ToHashSet();
-            // One sample is enough: an endpoint treats either all loopback addresses as its own, or none.
+            // An endpoint may reach itself instead of the node when it dials a loopback address. Testing one such node is enough, because
+            // the result is the same for all.
             if (
                 !endpoints.AsTalosctl
                 && forwarded.FirstOrDefault(IsLoopback) is { } sample

@@ -100,9 +100,9 @@ internal sealed partial class TalosNode
     }
 
     /// <summary>
-    /// Builds the observation of a node that could not be read. After a fingerprint mismatch, reconnects without a fingerprint to identify
-    /// the machine. A machine of another cluster then requires a client certificate; otherwise the fingerprint of the responding machine is
-    /// reported.
+    /// Builds the observation of a node that could not be read. After a fingerprint mismatch, reconnects without checking the fingerprint.
+    /// A machine that then demands a client certificate is reported as belonging to another cluster; otherwise the machine's actual
+    /// fingerprint is reported.
     /// </summary>
     /// <param name="stranger">The error about a certificate from another CA, if any.</param>
     private async Task<NodeObservation> ExplainAsync(

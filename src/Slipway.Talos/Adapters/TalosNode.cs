@@ -24,8 +24,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public async Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken)
     {
-        // Rendered configs are checked before planning, but the packet filter's emergency switch and rollbacks edit configs separately, so
-        // check here too.
+        // Refuse a config that Slipway could not read back. Rendered configs are checked before planning, but the packet filter's emergency
+        // switch and rollbacks bypass that check.
         if (ReportedConfig.FindExcess(request.Config.Reveal()) is { } excess)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{Spec.Name}: its config was not sent: Slipway could not read it back")
@@ -345,12 +345,14 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public void Dispose() => connections.Dispose();
 
-    /// <summary>True when the error means that the other connection type must be used.</summary>
+    /// <summary>
+    /// Returns true if the error shows that the node is in the other mode: configured instead of in maintenance mode, or the reverse.
+    /// </summary>
     private static bool IsOtherMode(SlipwayException error, bool maintenance) =>
         RpcFailures.TlsReason(error) switch
         {
             TlsFailure.NotOurCa => !maintenance,
-            // A configured node has a new key and requires a client certificate.
+            // These errors mean that the node has left maintenance mode: it has a new key and requires a client certificate.
             TlsFailure.CertificateRequired or TlsFailure.RefusedByPeer or TlsFailure.WrongFingerprint => maintenance,
             _ => false,
         };

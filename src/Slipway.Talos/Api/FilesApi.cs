@@ -31,7 +31,10 @@ public sealed class FilesApi(TalosConnection connection)
         await call.CopyToAsync(target, cancellationToken);
     }
 
-    /// <summary>Copies a regular file through the Copy call. Unlike the response to Read, its archive reveals truncation.</summary>
+    /// <summary>
+    /// Downloads a regular file through the Copy call. Copy returns an archive, so a truncated download is detected, unlike with the Read
+    /// call.
+    /// </summary>
     /// <exception cref="SlipwayException">NotFound; Unknown: the archive is damaged.</exception>
     internal async Task CopyAsync(string path, Stream target, CancellationToken cancellationToken)
     {

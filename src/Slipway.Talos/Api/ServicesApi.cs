@@ -16,7 +16,7 @@ namespace Slipway.Talos.Api;
 /// </example>
 public sealed class ServicesApi(TalosConnection connection)
 {
-    /// <summary>-1 for all past lines; the default 0 would return none.</summary>
+    /// <summary>The tail length that requests all past log lines. The protobuf default, 0, would return none.</summary>
     private const int AllLines = -1;
 
     private readonly Wire.Machine.MachineService.MachineServiceClient _machine = new(connection.Invoker);

@@ -41,8 +41,8 @@ internal sealed class NodeInterceptor(
     )
     {
         var method = context.Method.FullName;
-        // The log methods have no size limit and a long deadline, for following a log. Without follow, use the stricter limits of a file
-        // read.
+        // The limits of the log methods are meant for following a log: unlimited size and a long deadline. When not following, use the
+        // stricter limits of a file read.
         var limitsOf = request is LogsRequest { Follow: false } or DmesgRequest { Follow: false } ? StreamLimits.ReadFile : method;
         var call = continuation(request, Prepare(context, limitsOf));
         var reader = new MappedReader<TResponse>(this, call.ResponseStream, method, limitsOf, context.Options.CancellationToken);
@@ -146,13 +146,14 @@ internal sealed class NodeInterceptor(
     }
 }
 
-/// <summary>Maximum bytes of a streamed response, so that an endless response cannot fill the memory.</summary>
+/// <summary>The maximum size of each streamed response, in bytes, so that an endless response cannot exhaust memory.</summary>
 internal static class StreamLimits
 {
     public const string ReadFile = "/machine.MachineService/Read";
 
     /// <summary>
-    /// The limit for directory listings, resources and installer output. The largest, a list of all resources of a type, is a few MiB.
+    /// The size limit for directory listings, resources and installer output. The largest real response, a list of all resources of one
+    /// type, is a few MiB.
     /// </summary>
     private const long Usual = 64 * 1024 * 1024;
 

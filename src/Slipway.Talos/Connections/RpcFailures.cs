@@ -223,7 +223,7 @@ internal static partial class RpcFailures
             return (FailureReason.Unreachable, timeout.Message, SilenceHint);
         }
 
-        // The TLS alert with the reason can be lost if the peer closes the connection immediately.
+        // This may be a rejected client certificate, because the TLS alert can be lost if the peer closes the connection immediately.
         if (causes.Any(IsInvalidResponse))
         {
             return (

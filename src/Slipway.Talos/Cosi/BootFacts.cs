@@ -11,7 +11,8 @@ namespace Slipway.Talos.Cosi;
 public sealed class BootFacts(TalosConnection connection)
 {
     /// <summary>
-    /// Pseudo extension that an image factory adds to its images: its version is the schematic's id, its extraInfo the schematic.
+    /// The name of the pseudo-extension that an Image Factory adds to its images. Its version field holds the schematic id, and its
+    /// extraInfo field holds the schematic.
     /// </summary>
     private const string SchematicName = "schematic";
 

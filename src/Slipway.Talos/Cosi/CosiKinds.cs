@@ -79,7 +79,7 @@ public static class CosiKinds
 
     public static CosiKind AddressSpec { get; } = new("network", "AddressSpecs.net.talos.dev");
 
-    /// <summary>The configured DNS or NTP servers. This namespace has one resource for each source, before Talos merges them.</summary>
+    /// <summary>The configured DNS or NTP servers, with one resource for each source, before Talos merges them.</summary>
     internal static CosiKind ResolverSpec { get; } = new("network-config", "ResolverSpecs.net.talos.dev");
 
     /// <inheritdoc cref="ResolverSpec"/>

@@ -149,8 +149,8 @@ public sealed class NodeResources(ResourceState state)
             );
         }
 
-        // Talos reads only GPT, and would format a disk with an MBR table like a blank one. The kernel reads both
-        // (Talos: controllers/block/discovery.go, devices.go).
+        // Check the kernel's partition list for disks that look blank. Talos reads only GPT, so it would format a disk with MBR partitions
+        // as if it were blank (Talos: controllers/block/discovery.go, devices.go).
         var devices = contents.ContainsValue("") ? await state.ListAsync(CosiKinds.BlockDevice, cancellationToken) : [];
         foreach (
             var disk in devices.Select(device => $"/dev/{device.Text("parent")}").Where(disk => contents.GetValueOrDefault(disk) == "")

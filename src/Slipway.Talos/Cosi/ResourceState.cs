@@ -26,7 +26,9 @@ public sealed class ResourceState(TalosConnection connection)
         return new CosiResource(answer.Resource);
     }
 
-    /// <summary>Null when the resource is missing, its type is unknown to this Talos version, or our role lacks permission.</summary>
+    /// <summary>
+    /// Returns a resource, or null if it is missing, this Talos version lacks its type, or the client's role lacks permission.
+    /// </summary>
     public async Task<CosiResource?> FindAsync(CosiKind kind, string id, CancellationToken cancellationToken)
     {
         try

@@ -19,8 +19,8 @@ public static class TalosconfigText
         var config = roots.Count > 0 ? new TalosconfigParser(file, findings).Config(roots[0]) : new TalosClientConfig();
         if (roots.Count > 0)
         {
-            // Names and passwords may contain any character. On their lines, report look-alike Unicode characters only if there is another
-            // finding that they could explain.
+            // Context names and passwords may contain any character. Report look-alike Unicode characters on those lines only if the file
+            // has another problem that they might have caused.
             var freeTextLines = roots.SelectMany(FreeTextLines).ToHashSet();
             var lookAlikes = FindLookAlikes(file, text, freeTextLines, includeFreeText: findings.Count > 0);
             findings.InsertRange(0, lookAlikes);

@@ -2,7 +2,7 @@ using Slipway.Xdp.Loading;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>A hook and program variant to try attaching, and the reason for trying it.</summary>
+/// <summary>One way to attach the filter: a kernel hook, a program variant, and the reason for trying them.</summary>
 public sealed record AttachAttempt(AttachPlace Place, ProgramVariant Variant, string Why)
 {
     /// <summary>A description such as "driver mode with frags".</summary>

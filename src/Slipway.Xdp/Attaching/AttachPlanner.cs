@@ -9,7 +9,9 @@ namespace Slipway.Xdp.Attaching;
 /// </summary>
 public static class AttachPlanner
 {
-    /// <param name="owner">The current owner of the interface's single XDP slot.</param>
+    /// <param name="owner">
+    /// The application whose program currently occupies the interface's XDP slot. An interface can have only one XDP program.
+    /// </param>
     /// <param name="before">The last other application seen in the slot; null if there was none.</param>
     public static IReadOnlyList<AttachAttempt> Plan(SlotPolicy policy, Nic nic, SlotOwner owner, SlotOwner? before = null)
     {
@@ -24,7 +26,8 @@ public static class AttachPlanner
             [
                 Chain($"the XDP slot belongs to {owner}, and there is one slot"),
             ],
-            // Leave the slot free for a previous owner that may be restarting. EBUSY would keep a validator from starting.
+            // Leave the XDP slot free, because the application that last used it may be restarting. A validator that finds the slot taken
+            // (EBUSY) cannot start.
             _ when owner.Kind == SlotOwnerKind.Nobody && before is not null =>
             [
                 Chain($"the XDP slot is free but left to {before}, which may come back; a new agent would take it"),

@@ -64,7 +64,7 @@ public sealed class AttachedInterface : IDisposable
         var mtu = Nic.Mtu;
         var found = Nic.Program;
         var report = policy == SlotPolicy.Follow ? Follow(plan) : Attach(plan);
-        // Record the state that was read before attaching, so that the next check detects any change since then.
+        // Record the MTU and program id that were read before attaching, so that IsSettled detects any change made since then.
         var program = report.Place is AttachPlace.Driver or AttachPlace.Generic ? _standing : _follower?.Running?.Program ?? found;
         _settled = _raced ? null : (policy, mtu, program, report.Place);
         return report;
@@ -146,8 +146,8 @@ public sealed class AttachedInterface : IDisposable
     }
 
     /// <summary>
-    /// Chains the filter in front of the slot owner's program. If that is not possible, attaches to the tcx chain and leaves the slot
-    /// alone.
+    /// Chains the filter in front of the program that another application has in the XDP slot. If that is not possible, attaches to the tcx
+    /// chain instead.
     /// </summary>
     private AttachReport Follow(IReadOnlyList<AttachAttempt> chain)
     {
@@ -264,10 +264,10 @@ public sealed class AttachedInterface : IDisposable
         return true;
     }
 
-    /// <summary>Replaces receive buffers that do not suit a newly attached program. Returns 0 or the errno.</summary>
+    /// <summary>Makes the driver replace receive buffers that were allocated without room for XDP. Returns 0 or the errno.</summary>
     /// <remarks>
-    /// virtio_net keeps the buffers that it posted before the attach, and drops each frame that leaves no room for XDP in one of them
-    /// (mergeable_xdp_get_buf). A download's retransmissions use up those buffers so slowly that it stalls for minutes.
+    /// virtio_net keeps the receive buffers that it allocated before the attach. It drops a frame if such a buffer has no room left for XDP
+    /// (mergeable_xdp_get_buf). Retransmissions use up the old buffers so slowly that a download stalls for minutes.
     /// </remarks>
     private int TryReplaceOldBuffers(AttachPlace place) =>
         place == AttachPlace.Driver && Nic is { Driver: "virtio_net", Mtu: > OnePageMtu } ? Ethtool.TryRefillRings(Nic.Name) : 0;

@@ -63,7 +63,7 @@ internal sealed class NicPins(string path)
     }
 
     /// <summary>
-    /// Detaches the links and deletes the folder. A filter that is chained into another owner's link must be removed from it first.
+    /// Detaches the links and deletes the folder. If the filter is chained into another application's link, remove it from that link first.
     /// </summary>
     public void Clear()
     {

@@ -4,7 +4,7 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>The owner of an interface's XDP slot.</summary>
+/// <summary>The application whose program occupies an interface's XDP slot. An interface can have only one XDP program.</summary>
 /// <param name="Program">The program's name, up to 15 characters; empty when the slot is free.</param>
 /// <param name="ProgramId">0 when the slot is free.</param>
 /// <param name="ByLink">
@@ -48,7 +48,7 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
         return Find(nic.Program, nic.XdpMode, link is not null);
     }
 
-    /// <summary>Identifies the owner whose program runs after a chained filter in the same link.</summary>
+    /// <summary>Identifies the application whose program runs after the chained filter in the same link.</summary>
     internal static SlotOwner Behind(Nic nic, uint program) => Find(program, nic.XdpMode, byLink: true);
 
     private static SlotOwner Find(uint id, XdpAttachMode mode, bool byLink)

@@ -7,7 +7,8 @@ public enum SlotPolicy
     Own,
 
     /// <summary>
-    /// Runs in front of the slot owner's program, inside the owner's link. Uses the tcx chain while the slot has no owner.
+    /// Chains the filter in front of another application's XDP program, inside that application's link. Uses the tcx chain while the XDP
+    /// slot is free.
     /// </summary>
     Follow,
 

@@ -5,19 +5,19 @@ namespace Slipway.Xdp.Chaining;
 /// </summary>
 public enum FollowOutcome
 {
-    /// <summary>The slot is empty. It stays free for its future owner, and the filter uses the tcx chain meanwhile.</summary>
+    /// <summary>The XDP slot is empty. The filter leaves it free for another application and uses the tcx chain meanwhile.</summary>
     Free,
 
-    /// <summary>The filter was already running in front of the owner's program.</summary>
+    /// <summary>The filter was already running in front of the other application's XDP program.</summary>
     InPlace,
 
-    /// <summary>This check put the filter in front of the owner's program.</summary>
+    /// <summary>This check inserted the filter in front of the other application's XDP program.</summary>
     Joined,
 
-    /// <summary>The slot's owner attached its program by netlink, so there is no bpf_link to insert the filter into.</summary>
+    /// <summary>The other application attached its XDP program by netlink, so there is no bpf_link to insert the filter into.</summary>
     NoLink,
 
-    /// <summary>No variant of the filter fits the owner's program; nothing was changed.</summary>
+    /// <summary>No variant of the filter is compatible with the other application's XDP program; nothing was changed.</summary>
     Unfit,
 
     /// <summary>
@@ -25,6 +25,6 @@ public enum FollowOutcome
     /// </summary>
     Contested,
 
-    /// <summary>The owner changed its program during the check. Check again.</summary>
+    /// <summary>The other application replaced its XDP program during the check. Check again.</summary>
     Raced,
 }

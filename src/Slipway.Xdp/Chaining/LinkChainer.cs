@@ -6,10 +6,10 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Chaining;
 
 /// <summary>
-/// Inserts the filter in front of the XDP slot owner's program, inside the owner's link, and reinserts it when the owner updates the link.
-/// The owner does not cooperate, so this is opt-in (for Firedancer, Agave with zero copy, or Cilium with native acceleration). The kernel
-/// does not report link changes: call <see cref="Check"/> every few milliseconds, and more often after <see cref="ProgramLoads"/> reports a
-/// new program.
+/// Inserts the filter in front of the XDP program of another application (the owner), inside the owner's link. Reinserts the filter when
+/// the owner updates the link. This is opt-in, because the owner is unaware of it; typical owners are Firedancer, Agave with zero copy, and
+/// Cilium with native acceleration. The kernel does not report link changes, so call <see cref="Check"/> every few milliseconds, and more
+/// often after <see cref="ProgramLoads"/> reports a new program.
 /// </summary>
 /// <remarks>
 /// <para>After the owner updates its link, the filter is bypassed for at least one RCU grace period. The kernel waits for that period
@@ -56,8 +56,8 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
             return Join(nic, program, program);
         }
 
-        // The slot holds a Slipway filter. If its map is pinned here, an earlier agent left it and the owner's program is its successor.
-        // Otherwise it belongs to another agent.
+        // The slot holds a Slipway filter. If its next-program map is pinned in this folder, a previous agent left the filter, and that map
+        // holds the owner's program. Otherwise the filter belongs to another agent.
         using var earlier = _pins.MapOf(program);
         using var behind = earlier is null ? null : NextSlot.Open(earlier);
         return behind is null ? CreateReport(FollowOutcome.Contested, program) : Join(nic, program, behind);

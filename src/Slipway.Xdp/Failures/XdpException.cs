@@ -9,7 +9,9 @@ public sealed class XdpException(XdpFailureReason reason, string message, int er
     /// <summary>The kernel's error number, or 0.</summary>
     public int Errno { get; } = errno;
 
-    /// <summary>Wraps the kernel's errno for <paramref name="what"/>, with the reason that the number usually means.</summary>
+    /// <summary>
+    /// Creates an exception for a failed operation, which <paramref name="what"/> describes. The failure reason is derived from the errno.
+    /// </summary>
     internal static XdpException FromErrno(int errno, string what) =>
         new(ReasonOf(errno), $"{what}: {Interop.Errno.Describe(errno)}", errno);
 

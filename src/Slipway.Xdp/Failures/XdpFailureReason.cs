@@ -9,7 +9,7 @@ public enum XdpFailureReason
     /// <summary>CAP_BPF and CAP_NET_ADMIN (or root) are missing, or lockdown forbids it.</summary>
     NotPermitted,
 
-    /// <summary>Another program has the slot.</summary>
+    /// <summary>Another program occupies the interface's XDP slot.</summary>
     SlotTaken,
 
     /// <summary>The driver cannot run a program without multi-buffer support at this MTU.</summary>

@@ -46,7 +46,8 @@ internal static unsafe partial class Bpf
     }
 
     /// <summary>
-    /// Opens the link with this id, or returns null if it is gone. Close another owner's link promptly, or it would outlive that owner.
+    /// Opens the link with this id, or returns null if it is gone. Close another application's link promptly, because an open descriptor
+    /// keeps it attached after that application exits.
     /// </summary>
     public static FileDescriptor? OpenLink(uint id) => OpenById(BpfCommand.LinkFdById, id, "link");
 

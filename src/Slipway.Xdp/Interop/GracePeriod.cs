@@ -13,7 +13,8 @@ internal static unsafe class GracePeriod
     /// <summary>Blocks for a few milliseconds. Afterwards, every packet is filtered with the data written before the call.</summary>
     public static void Pass()
     {
-        // membarrier fails on kernels with nohz_full CPUs. Sleep instead, for longer than the 10 ms that bpf/README.md requires.
+        // membarrier fails on kernels with nohz_full CPUs. Sleep instead; bpf/README.md requires at least 10 ms for packets to finish
+        // reading the old data.
         if (Libc.Syscall(s_callNumber, Global, 0, 0) != 0)
         {
             _ = Libc.Poll(null, 0, LongestPacketMilliseconds);

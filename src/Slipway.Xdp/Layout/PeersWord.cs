@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Layout;
 /// Which of the two copies (banks) of the peer table is active, 0 or 1. The bank is part of the keys in the overflow, prefix and hint maps.
 /// </param>
 /// <param name="SetsLog2">The base-2 logarithm of the number of sets. A set is a hash bucket with 8 peer slots.</param>
-/// <param name="First">The table's first set in slw_peers.</param>
+/// <param name="First">The index in the slw_peers map at which the active table's first set (hash bucket) is stored.</param>
 internal readonly record struct PeersWord(int Bank, int SetsLog2, uint First)
 {
     public const int SetsMinLog2 = 4;

@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Limits;
 /// <summary>All rate limits of the filter: the agent sets them, and <c>slipway xdp limits</c> prints them.</summary>
 public static class LimitTable
 {
-    /// <summary>A default limit is this many times the protocol's rate.</summary>
+    /// <summary>The safety factor by which a default rate limit exceeds the highest legitimate rate of the protocol.</summary>
     public const int Headroom = 2;
 
     /// <summary>
@@ -28,8 +28,8 @@ public static class LimitTable
     /// <summary>Lists the limits by role, group and scope.</summary>
     /// <param name="overrides">Limits that replace the defaults. An override with a role takes precedence over one without.</param>
     /// <param name="rolesWithPorts">
-    /// The roles whose ports are known. The traffic of the other roles arrives on ports with the catch-all role Guarded, whose limits must
-    /// include it.
+    /// The roles whose port numbers are known. Traffic of any other role counts as the catch-all role Guarded, so that role's limits are
+    /// raised to include it.
     /// </param>
     public static IReadOnlyList<LimitEntry> Create(IReadOnlyList<LimitOverride> overrides, IEnumerable<PortRole> rolesWithPorts)
     {
@@ -49,8 +49,8 @@ public static class LimitTable
         RateOf(role, group, scope, CarriedBeside([])).PerSecond;
 
     /// <summary>
-    /// Lists the roles whose traffic arrives on Guarded ports. getClusterNodes never reports the ports for repair responses, or the QUIC
-    /// ports for votes and clients.
+    /// Lists the roles whose ports are unknown, so that their traffic counts as the catch-all role Guarded. Repair and Quic are always
+    /// included, because getClusterNodes never reports the ports for repair responses, or the QUIC ports for votes and clients.
     /// </summary>
     private static List<PortRole> CarriedBeside(IEnumerable<PortRole> rolesWithPorts) =>
         [.. LearntRoles.Except(rolesWithPorts), PortRole.Repair, PortRole.Quic];

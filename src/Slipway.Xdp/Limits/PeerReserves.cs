@@ -29,8 +29,9 @@ internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, 
     private const int AllVotes = 40_000;
 
     /// <summary>
-    /// Returns the reserves for a group's shared rate limit. They are a fifth of its rate; if that is less than the total vote rate, they
-    /// are raised to the vote rate, but to at most half of the limit. Returns null for unknown senders or if there is no limit.
+    /// Returns the reserves, the extra rate that peers may send after their shared rate limit is exhausted. The reserves are a fifth of the
+    /// limit, or the total vote rate if that is higher, but never more than half of the limit. Returns null for unknown senders or if there
+    /// is no limit.
     /// </summary>
     public static PeerReserves? Beside(LimitEntry pool) =>
         pool is { Group: not PeerGroup.Unknown, Scope: LimitScope.Total, Limit.PacketsPerSecond: var rate }
@@ -42,13 +43,16 @@ internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, 
             )
             : null;
 
-    /// <summary>Computes a staked peer's <see cref="Peer.Part"/>.</summary>
+    /// <summary>Computes a staked peer's share of its group's reserves, encoded as in <see cref="Peer.Part"/>.</summary>
     /// <param name="rank">The peer's rank by stake; 0 for the largest.</param>
     /// <param name="fraction">The peer's fraction of the total stake.</param>
     public static byte PartOfStakeholder(int rank, double fraction) =>
         rank < Stakeholders ? Math.Max(Peer.PartFor(fraction), (byte)1) : (byte)0;
 
-    /// <summary>Returns the smallest reserve of a stakeholder, or null if the role and group have none.</summary>
+    /// <summary>
+    /// Returns the minimum rate that a staked peer may send after its group's shared rate limit is exhausted, or null if the role and group
+    /// have no minimum.
+    /// </summary>
     public static RateLimit? FindLeast(PortRole role, PeerGroup group) =>
         (role, group) switch
         {

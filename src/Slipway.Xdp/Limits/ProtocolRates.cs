@@ -7,7 +7,7 @@ internal static class ProtocolRates
     public const int ClusterNodes = 8192;
 
     /// <summary>
-    /// The sizes of the protocol's largest payload, and of a repair response (a shred and its nonce) as the repair server counts it.
+    /// Sizes in bytes: Solana's largest packet payload, and a repair response (a shred and its nonce) as the repair server counts it.
     /// </summary>
     private const int PacketBytes = 1232,
         RepairAnswerBytes = 1236;
@@ -161,7 +161,8 @@ internal static class ProtocolRates
         new(senders * rate.PerSecond, senders * rate.Burst, $"{senders} senders of: {rate.Basis}");
 
     /// <summary>
-    /// Where Agave has no figure for unknown senders, they get one fifth, the share that Agave reserves for unstaked transactions.
+    /// Returns one fifth of a rate, for use where Agave defines no rate for unknown senders. Agave reserves the same share for unstaked
+    /// transactions.
     /// </summary>
     private static ProtocolRate Fifth(ProtocolRate rate) => new(rate.PerSecond / 5, rate.Burst / 5, $"a fifth of: {rate.Basis}");
 }

@@ -17,10 +17,12 @@ public sealed record FilterSizes
     /// </summary>
     public int PeerSets { get; init; } = 1 << 15;
 
-    /// <summary>The capacity, in each of the two tables, for peers whose set is full.</summary>
+    /// <summary>
+    /// The number of peers that can be stored outside their full hash bucket (set), in each of the two copies of the peer table.
+    /// </summary>
     public int Overflow { get; init; } = 1 << 13;
 
-    /// <summary>Prefix rules in each of the two tables.</summary>
+    /// <summary>The maximum number of network prefix rules in each of the two copies of the peer table.</summary>
     public int Prefixes { get; init; } = 1 << 12;
 
     /// <summary>The number of token buckets for unknown senders; peers get the same number. A power of two; 8 bytes each.</summary>

@@ -179,8 +179,9 @@ public sealed class XdpFilter : IDisposable
     public IReadOnlyList<CounterCell> Counters() => _counters.Read();
 
     /// <summary>
-    /// Returns the fraction, 0 to 1, of unknown senders' buckets that were charged in the second before the last <see cref="Beat"/>. Near
-    /// 1, senders share buckets, as in a flood from spoofed addresses, and only the group's shared rate limit protects the node.
+    /// Returns the fraction, 0 to 1, of unknown senders' token buckets that were used in the second before the last <see cref="Beat"/>. A
+    /// value near 1 means that many senders share each bucket, as in a flood from spoofed addresses. Only the group's shared rate limit
+    /// then protects the node.
     /// </summary>
     public double BucketPressure() => _sources.Pressure((uint)_config.Heartbeat);
 

@@ -3,7 +3,7 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>A token bucket's rate and capacity, in units of 1/4096 packet (bpf/README.md, "Limits").</summary>
-/// <param name="Drain">Amount drained from the bucket per tick; with 0 it is never emptied.</param>
+/// <param name="Drain">The tokens that the bucket regains per kernel tick. With 0, a used burst never recovers.</param>
 /// <param name="Burst">Bucket capacity. With drain and burst 0 there is no limit.</param>
 public readonly record struct BucketLimit(uint Drain, uint Burst)
 {

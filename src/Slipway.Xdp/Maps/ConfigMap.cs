@@ -66,7 +66,9 @@ internal sealed unsafe class ConfigMap : IDisposable
         set => Volatile.Write(ref Layout->Sample, value);
     }
 
-    /// <summary>SLW_LAST of the last packet. Written only by programs that were loaded with tracing.</summary>
+    /// <summary>
+    /// The verdict on the last packet, in the encoding of SLW_LAST. Written only by programs that were loaded with tracing.
+    /// </summary>
     public ulong Last => Volatile.Read(ref Layout->Last);
 
     /// <summary>Counts peer table replacements across all agents that used these maps. Used only for status and metrics.</summary>
@@ -136,8 +138,8 @@ internal sealed unsafe class ConfigMap : IDisposable
     public void Dispose() => _memory.Dispose();
 
     /// <summary>
-    /// Returns the right shift that turns a burst into one CPU's maximum prepaid tokens (credit). All CPUs together then hold at most an
-    /// eighth of the burst.
+    /// Returns the right shift that, applied to a burst size, gives the most tokens that one CPU may take in advance. All CPUs together
+    /// then hold at most an eighth of the burst.
     /// </summary>
     internal static int CreditShift(int cpus) => 3 + BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)cpus));
 }

@@ -45,7 +45,7 @@ internal sealed unsafe class EventRing : IDisposable
             var length = Volatile.Read(ref *(uint*)record);
             if ((length & BusyBit) != 0)
             {
-                // Reserved, and not yet written.
+                // The kernel has reserved this record but has not finished writing it.
                 break;
             }
 

@@ -66,7 +66,7 @@ public readonly record struct RoleLimits(BucketLimit Source, BucketLimit Total)
     /// <summary>The extra rate that peers may send after <see cref="Total"/> is exhausted. Each peer has a share of it.</summary>
     internal BucketLimit Reserves { get; init; }
 
-    /// <summary>The minimum reserve of a peer that has a share.</summary>
+    /// <summary>The minimum rate that a peer with a share of <see cref="Reserves"/> gets, however small its share is.</summary>
     internal BucketLimit LeastReserve { get; init; }
 
     /// <summary>

@@ -12,23 +12,24 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
     private const int Candidates = 32;
 
     /// <summary>
-    /// The collision test for a hash factor: the number of consecutive addresses, and the number of sets in a table that they half fill.
+    /// The size of the collision test for a hash factor: 4,096 consecutive addresses are hashed into 1,024 sets of 8 slots, which half
+    /// fills the table.
     /// </summary>
     private const uint Neighbours = 4096,
         Sets = 1024;
 
     /// <summary>
-    /// The overflow test for a hash factor: the number of consecutive addresses, which half fill the default table; that table's number of
-    /// sets; and how many addresses may overflow their set.
+    /// The size of the overflow test for a hash factor: 131,072 consecutive addresses are hashed into the default table's 32,768 sets,
+    /// which half fills it. A factor passes if at most 256 addresses find their set full.
     /// </summary>
     private const uint LargeBlock = 1 << 17,
         LargeSets = 1 << 15,
         MaxOverflow = 256;
 
     /// <summary>
-    /// Creates a hash with a random salt and the best of 32 random factors. The hash is a single multiplication, because a second one would
-    /// slow every packet. One random factor in ten clusters consecutive addresses enough to make each packet up to three times as
-    /// expensive, so the factor that spreads them best is chosen. That choice costs only five bits of the secret.
+    /// Creates a hash with a random salt and the best of 32 random factors. For speed, the hash is a single multiplication. With one factor
+    /// in ten, consecutive addresses then collide so often that a packet costs up to three times as much. Choosing the best factor avoids
+    /// this and reveals only five bits of the secret.
     /// </summary>
     public static PeerHash Draw(Func<ulong> random)
     {
@@ -54,8 +55,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
     }
 
     /// <summary>
-    /// Counts the collisions of consecutive addresses, both in their first-choice slot of the peer table and in their slot for prepaid
-    /// tokens (credit).
+    /// Counts how often consecutive addresses collide, both in the peer table and in the per-CPU table of prepaid tokens.
     /// </summary>
     private int CountCollisions()
     {
@@ -79,7 +79,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
         }
     }
 
-    /// <summary>Counts the addresses of the large block that overflow their set.</summary>
+    /// <summary>Counts how many of <see cref="LargeBlock"/> consecutive addresses find their set (hash bucket) full.</summary>
     private int CountOverflow()
     {
         Span<byte> filled = stackalloc byte[(int)LargeSets];

@@ -16,15 +16,18 @@ internal sealed class PeerTableImage
     /// <summary>The target average number of peers per set. At this load, at most about 1% of peers overflow their set.</summary>
     private const int Load = 3;
 
-    /// <summary>SLW_PEER_WAY_SHIFT: the highest bits of a hash choose the way that is tried first.</summary>
+    /// <summary>
+    /// The right shift that takes the top three bits of a hash, which select the slot of a set to try first (SLW_PEER_WAY_SHIFT).
+    /// </summary>
     public const int WayShift = 61;
 
     /// <summary>
-    /// SLW_META_DISPLACED: marks a way whose first-choice peer was stored elsewhere. Without this flag, a lookup stops at the first way.
+    /// The flag on a slot that means that a peer which hashes to this slot is stored elsewhere (SLW_META_DISPLACED). Without the flag, a
+    /// lookup stops at this slot.
     /// </summary>
     private const ulong Displaced = 1 << 29;
 
-    /// <summary>SLW_PEER_META_MASK.</summary>
+    /// <summary>The bits of a slot that hold the peer's metadata (SLW_PEER_META_MASK).</summary>
     private const ulong MetaMask = (1 << 30) - 1;
 
     /// <summary>The prefix length of one address, as <see cref="AddressKey"/> counts it.</summary>
@@ -38,7 +41,7 @@ internal sealed class PeerTableImage
 
     public int SetsLog2 { get; }
 
-    /// <summary>The table's slots, ordered by set and then by way.</summary>
+    /// <summary>The table's slots, one set of 8 after another.</summary>
     public ulong[] Slots { get; }
 
     public List<(AddressKey Address, uint Meta)> Overflow { get; } = [];
@@ -90,7 +93,7 @@ internal sealed class PeerTableImage
         var numbers = NumberReserves(plan, hash);
         foreach (var (address, peer) in plan.Singles)
         {
-            // The program skips the martian check for listed peers, so do not list a peer with a martian address.
+            // Omit peers with a martian (invalid) source address, because the program skips its martian check for listed peers.
             if (peer.Class > PeerClass.Staked || !IsMartian(address))
             {
                 Place(hash.Compute(address), address, MetaOf(peer, address, SingleLength));
@@ -108,9 +111,9 @@ internal sealed class PeerTableImage
     }
 
     /// <summary>
-    /// Assigns a reserve index to each address or network that has a share of the reserves, until no index is left. Peers with the largest
-    /// shares go first, and each takes the first free index at or after its hash. A staked peer therefore rarely inherits the depleted
-    /// reserve of another peer when the peer list changes.
+    /// Assigns an index in the reserve table to each address or network that has a share of the reserves, largest share first, until the
+    /// table is full. Each takes the first free index at or after its hash. Indexes therefore rarely move when the peer list changes, so a
+    /// peer rarely inherits another peer's depleted reserve.
     /// </summary>
     private static Dictionary<(AddressKey, int), int> NumberReserves(PeerPlan plan, PeerHash hash)
     {
@@ -159,7 +162,8 @@ internal sealed class PeerTableImage
 
     private void Hint(AddressKey network, int length)
     {
-        // The index has 16 bits for both families. A short prefix covers several indexes, and an IPv6 prefix shorter than /32 covers all.
+        // The bitmap index has 16 bits for IPv4 and IPv6. An IPv4 prefix shorter than /16 covers several indexes, and an IPv6 prefix
+        // shorter than /32 covers all of them.
         var ipv4 = length >= 96 && network.IsIpv4;
         var offset = ipv4 ? 0 : HintWords;
         var bits =

@@ -86,7 +86,7 @@ internal static unsafe class PolicyWriter
     {
         Require(cpus.Count <= PolicyLayout.QuarantineCpus, $"quarantine supports at most {PolicyLayout.QuarantineCpus} CPUs");
         layout.QuarantineCpuCount = (ulong)cpus.Count;
-        // Fill every entry, because the program picks any of them regardless of the CPU count.
+        // Repeat the CPUs to fill the whole array, because the program picks any entry without knowing how many CPUs are configured.
         for (var i = 0; i < PolicyLayout.QuarantineCpus && cpus.Count > 0; i++)
         {
             layout.QuarantineCpu[i] = (uint)cpus[i % cpus.Count];

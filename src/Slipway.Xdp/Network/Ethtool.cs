@@ -18,7 +18,7 @@ internal static unsafe class Ethtool
     private const int DriverInfoLength = 196; // struct ethtool_drvinfo
     private const int BusOffset = 100;
     private const int RingWords = 9; // struct ethtool_ringparam
-    private const int ReceiveRing = 5; // its rx_pending
+    private const int ReceiveRing = 5; // index of rx_pending in that struct
     private const int TextLength = 32;
 
     /// <summary>

@@ -44,7 +44,7 @@ public sealed record Nic
 
     public required NicTraffic Traffic { get; init; }
 
-    /// <summary>The program that has the XDP slot, whatever the mode; 0 for none.</summary>
+    /// <summary>The id of the interface's XDP program, in driver or generic mode; 0 for none.</summary>
     public uint Program => DriverProgram != 0 ? DriverProgram : GenericProgram;
 
     /// <summary>

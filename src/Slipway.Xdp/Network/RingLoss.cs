@@ -11,7 +11,8 @@ internal static class RingLoss
             // Read the driver's own counter. The link's standard rx_dropped also counts frames of unknown protocols, such as LLDP.
             "ice" => readCounter("rx_dropped"),
             "iavf" => readCounter("rx_discards"),
-            // Without pause frames, these drivers drop per queue and do not count that as missed (ixgbe_set_rx_drop_en, igb_setup_srrctl).
+            // When Ethernet flow control is off, these drivers drop frames per queue and do not count them as missed (ixgbe_set_rx_drop_en,
+            // igb_setup_srrctl).
             "ixgbe" => link.RxMissed + readCounter("rx_no_dma_resources"),
             "igb" or "igc" => readCounter("rx_fifo_errors"),
             _ => link.RxMissed,

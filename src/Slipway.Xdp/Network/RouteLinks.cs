@@ -5,7 +5,7 @@ using Slipway.Xdp.Network.Netlink;
 
 namespace Slipway.Xdp.Network;
 
-/// <summary>Interfaces by rtnetlink (man 7 rtnetlink, linux/if_link.h).</summary>
+/// <summary>Reads network interfaces through rtnetlink (man 7 rtnetlink, linux/if_link.h).</summary>
 internal static class RouteLinks
 {
     private const ushort GetLink = 18;

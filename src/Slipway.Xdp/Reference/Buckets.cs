@@ -16,19 +16,24 @@ public sealed class Buckets
     internal const int ReserveNumbers = 8192;
 
     /// <summary>
-    /// The most packets that a peer prepays at once (SLW_BATCH), the number of batches that a pool's burst must hold (SLW_BATCH_PEERS), the
-    /// per-port buckets of a pool (SLW_PORT_BUCKETS), and the sets in the table of recently seen unknown senders (SLW_HEARD_SETS). See
-    /// bpf/solana_xdp.h.
+    /// Constants from bpf/solana_xdp.h. Batch is the most packets for which a peer takes tokens in advance (SLW_BATCH). The others are the
+    /// number of batches that a shared rate limit's burst must hold (SLW_BATCH_PEERS), its number of per-port buckets (SLW_PORT_BUCKETS),
+    /// and the number of sets in the table of recently seen unknown senders (SLW_HEARD_SETS).
     /// </summary>
     private const uint Batch = 32,
         BatchPeers = 4096,
         PortBuckets = 64,
         HeardSets = 65536;
 
-    /// <summary>SLW_NEWCOMERS: the newcomers' pool uses the index of the Special group, which has no pool.</summary>
+    /// <summary>
+    /// The index of the rate limit that first-time senders share (SLW_NEWCOMERS). It reuses the index of the Special group, which has no
+    /// shared rate limit.
+    /// </summary>
     private const PeerGroup Newcomers = PeerGroup.Special;
 
-    /// <summary>The number of peers that a 16-bit credit slot can distinguish, because 5 of its bits hold the packet count.</summary>
+    /// <summary>
+    /// The number of peers that a slot for prepaid tokens can distinguish. A slot has 16 bits: 5 for the packet count and 11 for the peer.
+    /// </summary>
     private const uint Owners = 65536 / Batch;
 
     private readonly Dictionary<ulong, Bucket> _sources = [];
@@ -121,7 +126,7 @@ public sealed class Buckets
 
         if (limits.Source != Limit.None)
         {
-            // The program keeps the bucket's credit in the lowest bits of the debt.
+            // Round the debt down to a multiple of Batch, because the BPF program uses the debt's lowest bits to store prepaid tokens.
             _sources[index] = new Bucket(tick, (debt + batch) / Batch * Batch, bucket.Credit);
         }
 
@@ -140,7 +145,10 @@ public sealed class Buckets
         return null;
     }
 
-    /// <summary>Moves the credit of a slot's previous owner to that owner's bucket, up to the amount that a bucket can store.</summary>
+    /// <summary>
+    /// Moves the prepaid tokens of a peer that is evicted from a per-CPU slot back to that peer's bucket, up to the amount that a bucket
+    /// can store.
+    /// </summary>
     private void ReturnEvictedCredit(FilterTables tables, ulong place, (ulong Owner, ulong Packets) credit)
     {
         var index = ((credit.Owner * Credits + place) & tables.Hash.SourceMask) + tables.Hash.SourceMask + 1;
@@ -200,12 +208,12 @@ public sealed class Buckets
     }
 
     /// <summary>
-    /// Admits a packet despite an exhausted pool, so that a flood on one port does not block the role's other ports. The excess traffic
-    /// must be small, both on this port and on all such ports together.
+    /// Tries to admit a packet although the shared rate limit is exhausted, so that a flood on one port does not block the role's other
+    /// ports. Succeeds only while such extra traffic is low, both on this port and on all the role's ports together.
     /// </summary>
     private bool TryQuietPort(PoolId pool, ushort udpPort, Limit total, uint cost, uint tick)
     {
-        // The limit for the excess traffic (SLW_QUIET_LIMIT).
+        // The extra traffic may use a quarter of the shared rate and a sixteenth of its burst (SLW_QUIET_LIMIT).
         var limit = new Limit(total.Drain / 4, total.Burst / 16);
         return ChargeAndCheckQuiet(_ports, (pool, udpPort % PortBuckets), limit, cost, tick)
             && ChargeAndCheckQuiet(_quiet, pool, limit, cost, tick);
@@ -214,7 +222,9 @@ public sealed class Buckets
     private static bool ChargeAndCheckQuiet<TKey>(Dictionary<TKey, Bucket> buckets, TKey key, Limit limit, uint cost, uint tick)
         where TKey : notnull => TryCharge(buckets, key, limit, cost, tick) && buckets[key].Debt <= limit.Burst / 2;
 
-    /// <summary>Charges an exhausted pool for a packet that passes anyway, up to twice the pool's burst.</summary>
+    /// <summary>
+    /// Charges an exhausted shared rate limit for a packet that passes anyway. Charging stops once twice the burst is used.
+    /// </summary>
     private void Overdraw(PoolId pool, Limit total, uint cost)
     {
         var bucket = _totals.GetValueOrDefault(pool);
@@ -246,7 +256,7 @@ public sealed class Buckets
     }
 
     /// <summary>Returns the largest batch that may be charged at once, rounded down to whole packets.</summary>
-    /// <param name="debt">The debt of the source's bucket.</param>
+    /// <param name="debt">The used part of the burst in the source's bucket.</param>
     private static ulong LargestBatch(LimitPair limits, ulong debt, int creditShift)
     {
         var (cap, pool) = limits;
@@ -291,7 +301,7 @@ public sealed class Buckets
     }
 
     /// <param name="Stamp">The tick of its last charge.</param>
-    /// <param name="Debt">In 1/4096 packets, at that tick.</param>
+    /// <param name="Debt">The used part of the burst at that tick, in units of 1/4096 packet.</param>
     /// <param name="Credit">Prepaid packets that were evicted from a credit slot by another peer.</param>
     private readonly record struct Bucket(uint Stamp, ulong Debt, ulong Credit = 0)
     {

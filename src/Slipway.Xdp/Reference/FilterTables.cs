@@ -42,15 +42,15 @@ public sealed record FilterTables
     /// <summary>True if the agent's heartbeat has expired, which suspends the drops that depend on the agent's data.</summary>
     public bool AgentIsSilent { get; init; }
 
-    /// <summary>The pools whose packets pass even in enforce mode, unless their sender is banned.</summary>
+    /// <summary>The role and sender group pairs whose packets pass even in enforce mode, unless the sender is banned.</summary>
     internal IReadOnlyList<PoolId> Spared { get; init; } = [];
 
     /// <summary>The hash that assigns sources to buckets. Unused if no buckets are given.</summary>
     public SourceHash Hash { get; init; }
 
     /// <summary>
-    /// Limits a CPU's prepaid credit for a peer to the burst shifted right by this value. It is 3 + log2(CPUs), so all CPUs together prepay
-    /// at most an eighth of the burst.
+    /// The right shift that, applied to a burst size, gives the most tokens that one CPU may take in advance for a peer. It is 3 +
+    /// log2(CPUs), so all CPUs together hold at most an eighth of the burst.
     /// </summary>
     public int CreditShift { get; init; } = 3;
 
@@ -97,7 +97,7 @@ public readonly record struct LimitPair(Limit Source, Limit Total)
     /// <summary>The extra rate that peers may send after <see cref="Total"/> is exhausted. Each peer has a share of it.</summary>
     internal Limit Reserves { get; init; }
 
-    /// <summary>The minimum reserve of a peer that has a share.</summary>
+    /// <summary>The minimum rate that a peer with a share of <see cref="Reserves"/> gets, however small its share is.</summary>
     internal Limit LeastReserve { get; init; }
 
     /// <summary>

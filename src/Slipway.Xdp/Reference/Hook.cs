@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Reference;
 /// <summary>The kernel hook that the program is attached to. bpf/README.md lists the few differences between the hooks.</summary>
 public enum Hook
 {
-    /// <summary>In the driver, or in front of another owner's program there.</summary>
+    /// <summary>XDP in the driver, either alone or chained in front of another application's program.</summary>
     Xdp,
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Reference;
 
 /// <summary>A token bucket's rate and capacity, in units of 1/4096 packet. With a drain of 0, one burst passes and then nothing.</summary>
-/// <param name="Drain">Amount drained from the bucket per tick (a jiffy).</param>
+/// <param name="Drain">The tokens that the bucket regains per kernel tick (jiffy).</param>
 /// <param name="Burst">Bucket capacity.</param>
 public readonly record struct Limit(uint Drain, uint Burst)
 {

@@ -1,8 +1,8 @@
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// A slow, readable reference implementation of the filter (Inspection.*.cs), written from bpf/README.md rather than from the BPF source.
-/// Tests compare the two implementations, and <c>explain</c> prints this one's steps.
+/// A slow, readable reference implementation of the filter (PacketInspection.*.cs), written from bpf/README.md rather than from the BPF
+/// source. Tests compare the two implementations, and <c>explain</c> prints this one's steps.
 /// </summary>
 /// <param name="tables">The program's configuration.</param>
 /// <param name="hook">The hook that the program is attached to.</param>

@@ -35,7 +35,7 @@ public sealed record AgentStatus
     public ObservationStatus? Observation { get; init; }
 
     /// <summary>
-    /// True while content checks and the rate limits of unknown senders are suspended because the heartbeat could not be written.
+    /// True while the agent's last heartbeat is older than the limit, which suspends the filter's content checks and rate limits.
     /// </summary>
     public bool HeartbeatStale { get; init; }
 
@@ -65,8 +65,8 @@ public sealed record AgentStatus
     internal IReadOnlyList<FloodStatus> Floods { get; init; } = [];
 
     /// <summary>
-    /// The lowest rate among the peers' shared rate limits that a flood has resized, in percent of the configured rate. Null in observe
-    /// mode, or if no limit is resized.
+    /// The lowest current rate among the peers' shared rate limits that were adapted to a flood, in percent of the configured rate. Null in
+    /// observe mode, or if no limit was adapted.
     /// </summary>
     public int? PoolPercent { get; init; }
 

@@ -8,7 +8,9 @@ namespace Slipway.Xdp.Status;
 /// <summary>Converts the agent's tables file for the reference implementation of the filter.</summary>
 public static class AgentTablesReader
 {
-    /// <summary>Converts the tables. Guard mode is treated as armed, so the verdicts show what the filter does during a flood.</summary>
+    /// <summary>
+    /// Converts the tables. Guard mode is treated as enforce mode, so the verdicts show what the filter does during a flood.
+    /// </summary>
     /// <exception cref="FormatException">An address, peer or key is invalid.</exception>
     public static FilterTables Read(AgentTables tables, bool agentIsSilent)
     {

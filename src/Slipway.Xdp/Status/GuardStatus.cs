@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Status;
 /// <summary>The state of guard mode.</summary>
 public sealed record GuardStatus
 {
-    /// <summary>True while the program drops; otherwise it observes.</summary>
+    /// <summary>True while guard mode is armed, which means that the filter drops packets. Otherwise the filter only observes.</summary>
     public required bool Armed { get; init; }
 
     /// <summary>True while the guard is armed only against unknown senders.</summary>

@@ -33,7 +33,7 @@ public sealed record LimitStatus
     /// </summary>
     public int? ReservesRate { get; init; }
 
-    /// <summary>The minimum reserve of a staked peer.</summary>
+    /// <summary>The minimum rate that a staked peer may send after the total limit is exhausted.</summary>
     public int? LeastReserveRate { get; init; }
 
     /// <summary>The burst of the minimum reserve; null means one second's packets.</summary>

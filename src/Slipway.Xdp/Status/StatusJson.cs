@@ -93,7 +93,7 @@ public static partial class StatusJson
         public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
     }
 
-    // Metadata only: generated writers would hold a whole file in memory.
+    // Generate only metadata, because generated serialization code would hold a whole file in memory.
     [JsonSourceGenerationOptions(
         GenerationMode = JsonSourceGenerationMode.Metadata,
         PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

@@ -5,7 +5,7 @@ public sealed record TableStatus
 {
     public required int Peers { get; init; }
 
-    /// <summary>The number of peers that did not fit in their slot of the hash table, and need a second lookup.</summary>
+    /// <summary>The number of peers whose hash bucket was full, so that they need a second lookup.</summary>
     public required int Overflow { get; init; }
 
     public required int Prefixes { get; init; }
