@@ -22,7 +22,7 @@ internal sealed partial class KubernetesCluster
         CordonDecision decision;
         do
         {
-            // This value remains if the node does not exist.
+            // NoNode is the result if the node does not exist, because Decide is then never called.
             decision = new(CordonOutcome.NoNode, Patch: null);
             await ChangeNodeAsync(node, "cordoning", Decide, cancellationToken);
         } while (decision.LiftsTalosCordon);

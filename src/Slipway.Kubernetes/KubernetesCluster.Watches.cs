@@ -78,7 +78,7 @@ internal sealed partial class KubernetesCluster
     {
         var node = KubernetesObjects.Node(live);
         return $"{node.Ready} {node.KubeletVersion} {node.IsCordoned} {node.IsCordonedByUs} {string.Join(' ', node.InternalAddresses)} "
-            // Skip Kubernetes' own taints, which only follow the other fields a moment later.
+            // Skip the taints that Kubernetes manages. They only reflect the node's other fields, after a short delay.
             + $"{string.Join(' ', node.Taints.Where(taint => node.TaintKeysOfTalos.Contains(taint.Key)))} "
             + Join(live["metadata"]?["labels"]);
     }

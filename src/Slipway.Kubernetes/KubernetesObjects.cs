@@ -230,7 +230,7 @@ internal static class PodProblems
 
     private static string? Containers(JsonNode? statuses, string kind) =>
         Items(statuses)
-            // Sort containers last if they only wait for another container or are still being created.
+            // Containers that only wait for another container, or are still being created, are sorted last.
             .OrderBy(container => Text(container["state"]?["waiting"]?["reason"]) is "PodInitializing" or "ContainerCreating")
             .Select(container => State(container) is { } state ? $"{kind} {Clean(Text(container["name"]))}: {state}" : null)
             .FirstOrDefault(problem => problem is not null);

@@ -2,10 +2,10 @@ using Slipway.Core.Failures;
 
 namespace Slipway.Extension.Checking;
 
-/// <summary>Opens a layout that was checked before.</summary>
+/// <summary>Opens an OCI image layout that has already been validated.</summary>
 internal static class LayoutSources
 {
-    /// <exception cref="SlipwayException">LocalState.</exception>
+    /// <exception cref="SlipwayException">LocalState: the layout cannot be read.</exception>
     public static ILayoutSource Open(string path)
     {
         try

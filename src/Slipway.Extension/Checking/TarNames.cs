@@ -18,7 +18,7 @@ internal static class TarNames
         return parts.Contains("..", StringComparer.Ordinal) ? null : string.Join('/', parts);
     }
 
-    /// <summary>Parent folders, the nearest last.</summary>
+    /// <summary>Lists the parent folders of a path, outermost first.</summary>
     public static IEnumerable<string> Above(string path)
     {
         for (var slash = path.IndexOf('/', StringComparison.Ordinal); slash > 0; slash = path.IndexOf('/', slash + 1))

@@ -135,7 +135,7 @@ internal sealed class TarScanner(Stream stream)
     {
         if (stream.CanSeek && count > _scratch.Length)
         {
-            // Seek to one byte before the end and read it, to detect a wrong length.
+            // Read the last byte instead of seeking past it, to detect a truncated archive.
             stream.Seek(count - 1, SeekOrigin.Current);
             count = 1;
         }

@@ -33,7 +33,7 @@ internal sealed class TarSource : ILayoutSource
     public void Dispose() => _file.Dispose();
 }
 
-/// <summary>A part of a file, read from its start to its end; the file stays open.</summary>
+/// <summary>A forward-only stream over a byte range of a file. Disposing it leaves the file open.</summary>
 internal sealed class WindowStream(FileStream file, long offset, long size) : ForwardStream
 {
     public override long Length => size;

@@ -25,8 +25,8 @@ internal sealed record OciRootfs(
 );
 
 /// <summary>
-/// Runtime settings of an image. Contains only labels, because extensions are never run as images. The JSON names are in capitals, as in
-/// docker.
+/// Runtime settings of an image. Contains only labels, because extensions are never run as images. The JSON names start with a capital
+/// letter, as in Docker.
 /// </summary>
 internal sealed record OciRuntimeConfig
 {

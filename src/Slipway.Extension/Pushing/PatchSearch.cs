@@ -17,7 +17,10 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
     /// </summary>
     private const int MaxPatches = 40;
 
-    /// <summary>How many patch releases above the missing one to search, because a mirror may have only a single patch release.</summary>
+    /// <summary>
+    /// How many patch releases above a missing release the search starts. It looks above as well as below, because a mirror may have only a
+    /// single patch release.
+    /// </summary>
     private const int Lookahead = 5;
 
     private const string Manifests =

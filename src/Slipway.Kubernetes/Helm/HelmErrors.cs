@@ -8,7 +8,8 @@ namespace Slipway.Kubernetes.Helm;
 internal static partial class HelmErrors
 {
     /// <summary>
-    /// Matches a failed chart download. The repository controls the text between the words, and backtracking over it could take hours.
+    /// Matches a failed chart download. The regex does not backtrack, because the chart repository controls part of the text and
+    /// backtracking over it could take hours.
     /// </summary>
     private static readonly Regex s_fetching = new(
         """(looks like ".*" is not a valid chart repository|failed to (download|fetch|perform "FetchReference")"""

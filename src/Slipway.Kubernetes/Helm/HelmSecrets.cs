@@ -49,7 +49,7 @@ internal sealed partial class HelmSecrets
     )]
     private static partial Regex Pem();
 
-    // The match begins after the slashes, because searching for the scheme first takes hours in a long text.
+    // The match begins after '://', because a pattern that begins with the URL scheme can take hours on a long text.
     [GeneratedRegex(@"(?<=[a-z0-9+.-]://)[^\s/@:]+:[^\s/@]*@", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex UserInfo();
 

@@ -33,7 +33,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             new JsonObject
             {
                 [ProbeMarks.Label] = Run,
-                // For real-time priority and the host's network.
+                // The privileged level lets probe pods use real-time priority and the host network.
                 ["pod-security.kubernetes.io/enforce"] = "privileged",
                 ["pod-security.kubernetes.io/warn"] = "privileged",
                 ["pod-security.kubernetes.io/audit"] = "privileged",
@@ -168,9 +168,9 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             : $"exec sleep {ProbeMarks.LongestSeconds}";
 
     /// <summary>
-    /// Returns the requests and limits, which a ResourceQuota requires. The requests are zero, because the kubelet rejects any other
-    /// request on a full node. A measuring pod uses four streams and 64 MB of socket buffers, and stays below its limits; other pods use
-    /// one thread.
+    /// Returns the container's requests and limits, which a ResourceQuota requires. The requests are zero, so that the kubelet admits the
+    /// pod even on a full node. The limits suffice for a measuring pod (four streams and 64 MB of socket buffers); other pods use only one
+    /// thread.
     /// </summary>
     private static JsonObject Resources(ProbePod pod) =>
         new()

@@ -24,7 +24,7 @@ internal sealed record NodePath(PathEnd From, PathEnd To)
 
     public IReadOnlyList<string> Names => [From.Node.Name, To.Node.Name];
 
-    /// <summary>Describes, for messages, that the two ends are not on one L2 network.</summary>
+    /// <summary>The text for messages that says that the two addresses are not on the same L2 network.</summary>
     public string ThroughRouter =>
         Gateway is null ? $"{From} and {To} are not on one L2 network" : $"{From} reaches {To} through the router {Gateway}";
 }
@@ -55,8 +55,8 @@ internal sealed class NodePaths(ClusterSpec spec, IReadOnlyDictionary<string, No
         select new PathEnd(entry.Node, entry.Network, address);
 
     /// <summary>
-    /// Returns the paths between the first end and each other end, in both directions. Nodes that share an L2 network with the first node
-    /// also share it with each other, which avoids checking 250,000 paths for 500 nodes.
+    /// Returns the paths between the first address and each of the others, in both directions. Checking all pairs (250,000 paths for 500
+    /// nodes) is unnecessary: nodes that share an L2 network with the first node also share it with each other.
     /// </summary>
     public static IEnumerable<NodePath> Between(IEnumerable<PathEnd> ends) =>
         ends.ToList() is [var first, .. var others] ? others.SelectMany(other => (NodePath[])[new(first, other), new(other, first)]) : [];

@@ -33,7 +33,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
     public IEnumerable<NetworkProblem> Find()
     {
-        // The fix for a routing problem is a tunnel, which also enables masquerading and disables DSR.
+        // Routing problems are fixed by switching to tunnel mode, which also enables masquerading and disables DSR.
         var routes = DirectRoutes() ?? LikelyRouters() ?? PodsOnPublicRouters();
         NetworkProblem?[] problems =
         [
@@ -165,8 +165,8 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     }
 
     /// <summary>
-    /// Guesses whether a router separates DHCP nodes, whose subnet size is unknown. Few subnets are larger than a /16, or a /22 for public
-    /// addresses.
+    /// Reports DHCP nodes that a router probably separates. Their subnet size is unknown, so this assumes at most a /16, or a /22 for
+    /// public addresses; few subnets are larger.
     /// </summary>
     private NetworkProblem? LikelyRouters()
     {
@@ -230,8 +230,8 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     }
 
     /// <summary>
-    /// Reports DSR across routers. Also checks the uplinks, because clients connect through them regardless of the network between the
-    /// nodes (cilium/cilium#21876).
+    /// Reports direct server return (DSR) between nodes that a router separates. The nodes' Internet-facing links are checked too, because
+    /// clients connect through them even if the nodes share another network (cilium/cilium#21876).
     /// </summary>
     private NetworkProblem? DirectReplies()
     {
@@ -344,7 +344,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             : null;
 
     /// <summary>
-    /// True for a global or loopback address. Loopback counts because the simulated nodes of a rehearsal have such addresses.
+    /// True for a global or loopback address. Loopback counts because the simulated nodes of a rehearsal use loopback addresses.
     /// </summary>
     private static bool IsUsable(Cidr own) => own.IsGlobal || IPAddress.IsLoopback(own.Address);
 

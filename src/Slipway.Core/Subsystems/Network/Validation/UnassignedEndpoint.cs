@@ -25,7 +25,7 @@ internal sealed record UnassignedEndpoint(IPAddress Address, bool IsOnLink)
             : NodeEndpoints.SuggestMove(target, $"{Address} is only the maintenanceAddress of {leaseHolder.Name}: ");
     }
 
-    /// <summary>Finds the control plane that has the address only in maintenance mode.</summary>
+    /// <summary>Finds the control plane whose maintenance mode address is the endpoint's address; null if there is none.</summary>
     public NodeSpec? FindLeaseHolder(ClusterSpec spec) =>
         spec.ControlPlanes.FirstOrDefault(node => node.MaintenanceAddress == $"{Address}");
 

@@ -121,7 +121,8 @@ internal sealed class ChartReader
     }
 
     /// <param name="rootOnly">
-    /// True to skip 'dig' lookups that start below the root, because the chart rejects those values only in combination with others.
+    /// True to skip 'dig' lookups that start below the root of the values. Use this when searching for rejected values, because the chart
+    /// rejects those nested values only in combination with others.
     /// </param>
     private static IEnumerable<(string Path, bool IsPrinted)> FindReads(string text, bool rootOnly = false)
     {

@@ -64,7 +64,9 @@ public static class CiliumValues
                 .Where(value => spec.Cilium.Defaults == CiliumDefaults.Slipway || FollowsFromKey(value.Path, spec)),
         ];
 
-    /// <summary>True if a spec key depends on the value, so that Slipway sets it even when the spec selects the chart's defaults.</summary>
+    /// <summary>
+    /// True if a setting in the spec needs this helm value. Slipway sets such a value even when the spec selects the chart's defaults.
+    /// </summary>
     private static bool FollowsFromKey(string path, ClusterSpec spec)
     {
         return ChartDefaults.Knows(path)

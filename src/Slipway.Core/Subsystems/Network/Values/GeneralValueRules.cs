@@ -292,7 +292,8 @@ internal static class GeneralValueRules
                 findings.Warning("ipam/mode", $"'{mode}': pods would get addresses from outside network.podCIDRs", "kubernetes");
             }
         }
-        // Skip a manually installed release: it cannot change its pool without an outage, and Slipway's firewall rules use its pool.
+        // Do not warn for a manually installed release: changing its pod address pool would cause an outage, and Slipway's firewall rules
+        // already use that pool.
         else if (
             spec.Cilium.Defaults == CiliumDefaults.Slipway
             && PodRanges.OutsideSpec(spec, PodRanges.For(spec, values)) is [var pool, ..]

@@ -70,8 +70,9 @@ internal static class HostRoutingRules
     }
 
     /// <summary>
-    /// Reports a feature that lacks eBPF host routing. The agent validates its features before it falls back to legacy routing, so only the
-    /// explicit setting prevents it from starting.
+    /// Reports a feature that needs eBPF host routing while that is disabled. This is an error if the values request legacy routing,
+    /// because the agent would not start. It is a warning if the agent falls back to legacy routing by itself, which happens after it has
+    /// validated its features.
     /// </summary>
     private static void Require(string path, string feature, string expected, ValueReader values, ClusterSpec spec, ValueFindings findings)
     {

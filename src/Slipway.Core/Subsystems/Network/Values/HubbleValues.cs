@@ -5,7 +5,7 @@ namespace Slipway.Core.Cilium;
 /// <summary>Generates the helm values for Hubble: flows, metrics and the flow log.</summary>
 internal static class HubbleValues
 {
-    /// <summary>The filter of the flow log.</summary>
+    /// <summary>The flow log's filter, which keeps only flows with the verdict DROPPED, ERROR or AUDIT.</summary>
     public const string RefusedFlows = """{"verdict":["DROPPED","ERROR","AUDIT"]}""";
 
     private const string Disk = "/var/log/cilium-hubble";
@@ -60,9 +60,9 @@ internal static class HubbleValues
     }
 
     /// <summary>
-    /// Returns the path for a log file limit. Chart 1.18 moved these limits to each exporter, but the old path still takes precedence.
-    /// Slipway keeps the old path until the user sets the new one, because changing it restarts all agents. Charts after 1.20 may drop the
-    /// old path, so they always get the new one.
+    /// Returns the helm value path for a limit of the flow log file. Chart 1.18 moved these limits to each exporter, but the old path still
+    /// takes precedence. Slipway keeps the old path until the user sets the new one, because changing it restarts all agents. Charts after
+    /// 1.20 may drop the old path, so they always get the new one.
     /// </summary>
     private static string PlaceLimit(string key, ClusterSpec spec, ValueReader user)
     {

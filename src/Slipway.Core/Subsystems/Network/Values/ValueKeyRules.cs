@@ -11,7 +11,7 @@ namespace Slipway.Core.Cilium;
 /// <param name="keys">The keys of <paramref name="chart"/>, or of the nearest known version.</param>
 internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueFindings findings)
 {
-    /// <summary>Commonly used keys that do not exist, each with a hint.</summary>
+    /// <summary>Keys that users often set but that the chart does not have, each with a hint.</summary>
     private static readonly Dictionary<string, string> s_misbeliefs = new(StringComparer.Ordinal)
     {
         ["bpf/hostRouting"] = "use bpf.hostLegacyRouting; its meaning is inverted",
@@ -24,7 +24,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
     };
 
     /// <summary>
-    /// False if the known keys are from another minor version than the chart, in which case a mismatch may still be valid.
+    /// True if the known keys are from the chart's minor version. Otherwise, a value that does not match them may still be valid.
     /// </summary>
     private bool IsSameLine => chart.Line == keys.Chart.Line;
 
@@ -91,7 +91,8 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
         }
 
         var hint = readers is [var first, ..] ? $"chart {first} reads it; raise cilium.version" : Advise(at, path, key);
-        // A later patch release may have added a key, but is unlikely to add one that looks like a typo of an existing key.
+        // A chart that is newer than the known keys may have added this key, so it gets only a warning. The exception is an apparent typo,
+        // which a patch release is unlikely to add as a key.
         if (chart <= keys.Chart || (IsSameLine && readers.Count == 0 && Correct(at, path, key) is not null))
         {
             findings.Ignored(at, $"unknown value for chart {keys.Chart.Line}; helm would silently ignore it", hint);

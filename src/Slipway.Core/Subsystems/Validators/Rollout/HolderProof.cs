@@ -14,7 +14,8 @@ internal sealed class HolderProof(TimeSpan trialTime)
     private const int LeaderWindow = 4;
 
     /// <summary>
-    /// The most time that one observation of progress adds to the proof. A longer interval is a pause and proves nothing.
+    /// The maximum time that one observation of progress adds to the holder's proven working time. A longer interval between observations
+    /// is a pause and proves nothing.
     /// </summary>
     private static readonly TimeSpan s_longestStep = TimeSpan.FromSeconds(5);
 
@@ -79,7 +80,8 @@ internal sealed class HolderProof(TimeSpan trialTime)
         Math.Min(now.Final, FindWorkedSlot(now)) >= (_counts == 0 ? _firstSlot : _leaderSlot + LeaderWindow);
 
     /// <param name="production">
-    /// The client's block production. If it is null or shows no new leader slots, the client passes by continuing to work past those slots.
+    /// The client's block production. If it is null or shows no new leader slots, no block is required: the client only has to keep working
+    /// past its expected leader slots.
     /// </param>
     public void NoteCount(BlockProduction? production, long? nextLeaderSlot)
     {

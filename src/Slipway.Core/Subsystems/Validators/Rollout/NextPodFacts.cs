@@ -236,7 +236,7 @@ internal sealed record NextPodFacts(NodeSpec Node, StatefulSetView Set, StartMom
         {
             StartMoment.Now => Now(resource),
             StartMoment.AfterUp => planned,
-            // The reboot may or may not apply the spec's layout, so use the larger value.
+            // The reboot may or may not apply the spec's resource settings, so use the larger of the current and the planned amount.
             _ => Math.Max(Now(resource), planned),
         };
 

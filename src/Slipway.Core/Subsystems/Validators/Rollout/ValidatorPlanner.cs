@@ -148,7 +148,8 @@ internal static class ValidatorPlanner
         {
             var node = Handover.ChooseTarget(pair, validator.Nodes);
 
-            // If the switch cannot be finished here, it is finished at the end of the run, after the StatefulSets are restored.
+            // Finishing the switch now needs a responsive target and StatefulSets that obey the holder records. Otherwise, the switch is
+            // finished at the end of the run, after the StatefulSets are restored.
             return pair.On(node)?.Identity is null || !pair.Members.All(Handover.RestartsByRecord)
                 ? null
                 : PlannedAction.Execute(target, $"finish the switch of the staked identity to {node}").On(TargetKind.KubernetesObject);

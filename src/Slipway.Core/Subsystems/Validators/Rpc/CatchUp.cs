@@ -18,13 +18,14 @@ internal static class CatchUp
     public const int HealthyBehind = 128;
 
     /// <summary>
-    /// The maximum number of skipped slots between a client's last block and the block that it lacks. This allows for two absent leaders
+    /// The maximum number of skipped slots between the last block that a client replayed and a block that it is missing: two absent leaders
     /// with four slots each.
     /// </summary>
     private const int MaxSkippedSlots = 8;
 
     /// <summary>
-    /// A client that still keeps up after this time must be receiving the cluster's newest shreds, not just repaired shreds.
+    /// How long a client must keep replaying all shreds that it receives to count as caught up. After this time, those must be the
+    /// cluster's newest shreds, not just old shreds from repair.
     /// </summary>
     public static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(12);
 
@@ -55,9 +56,9 @@ internal static class CatchUp
         votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MaxSlotsBehind && blockAge?.Duration() <= s_maxBlockAge;
 
     /// <summary>
-    /// Returns the leader slot of the client's identity whose missing block stalls the replay, or null. A client discards all shreds of its
-    /// identity's leader slots, even repaired shreds (Agave: turbine/src/sigverify_shreds.rs). A client that has no later shreds either is
-    /// cut off from the cluster, so the result is null for it too.
+    /// Returns the identity's leader slot whose missing block stalls the replay, or null. The client cannot fetch that block, because it
+    /// discards all shreds of its identity's leader slots, even from repair (Agave: turbine/src/sigverify_shreds.rs). Also null if the
+    /// client has no later shreds, which means that it is cut off from the cluster.
     /// </summary>
     /// <param name="schedule">The leader schedule of the client's current identity.</param>
     public static long? FindMissingOwnBlock(SlotReading now, LeaderSchedule schedule) =>

@@ -12,7 +12,10 @@ internal static class ChainHalt
     /// </summary>
     private const int MaxSlotsApart = 8;
 
-    /// <summary>The minimum number of unstaked gossip peers. Fewer peers could all be the operator's own spares and RPC nodes.</summary>
+    /// <summary>
+    /// The number of unstaked gossip peers that shows that a client is still connected to the cluster. Fewer peers could all be the
+    /// operator's own spares and RPC nodes.
+    /// </summary>
     private const int MinUnstakedPeers = 10;
 
     /// <summary>The minimum duration of a halt. A cluster recovers from a shorter stall by itself.</summary>

@@ -9,12 +9,15 @@ namespace Slipway.Core.Validators;
 internal static class RestartWindow
 {
     /// <summary>
-    /// Half of Agave's shortest slot time (runtime/src/slot_params.rs). If a gap is long enough at this slot time, no measurement is
-    /// needed.
+    /// A lower bound for the slot time: half of Agave's shortest (runtime/src/slot_params.rs). If a gap between leader slots is long enough
+    /// even at this slot time, the real slot time need not be measured.
     /// </summary>
     public static readonly TimeSpan ShortestSlot = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Agave's longest slot time. Longer slots are delays, and the cluster may return to its normal pace at any moment.</summary>
+    /// <summary>
+    /// Agave's longest slot time, which limits the measured slot time. Longer slots are temporary delays, and the cluster may return to its
+    /// normal pace at any moment.
+    /// </summary>
     public static readonly TimeSpan LongestSlot = TimeSpan.FromMilliseconds(400);
 
     /// <returns>The reason to wait; null if the gap before the next leader slot is long enough.</returns>

@@ -78,7 +78,8 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
     /// <summary>Returns a copy that suggests 'slipway approve' if every faulty node is waiting for its install to be approved.</summary>
     public ValidatorCondition WithApproval(IReadOnlyList<ReinstallRequest> waiting)
     {
-        // A switch restores voting sooner than an install. While an unreachable holder still votes, an install could start a second voter.
+        // Do not suggest an install if a switch would restore voting sooner, or if an unreachable holder still votes and the install could
+        // start a second voter.
         if (Fault is null || NeedsSwitch || IsHolderUnseen || IsAtRisk || State == VotingState.RunningTwice)
         {
             return this;
@@ -263,7 +264,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             var step = maySwitch ? FindSwitch(holder) : null;
             var isInDoubt = isUnseen && Spare?.Conflict is null;
 
-            // Unreachable nodes are left out, because the verdict has a separate finding for each of them.
+            // Unreachable nodes are left out, because the cluster's status has a separate finding for each of them.
             var listsOtherFaults = !isStopped && obstacle is null;
             var others = members
                 .Where(member => listsOtherFaults && member != holder && member.State != ValidatorState.CaughtUp)
@@ -329,7 +330,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             return FindSwitchWithoutLostNode(holder, other);
         }
 
-        /// <summary>Chooses the switch by the state of the clients. The first matching row applies.</summary>
+        /// <summary>Suggests a switch based on the states of the clients. The first matching case applies.</summary>
         private NextStep? FindSwitchWithoutLostNode(ValidatorReport holder, ValidatorReport? other) =>
             holder switch
             {

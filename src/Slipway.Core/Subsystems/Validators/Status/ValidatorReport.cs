@@ -55,7 +55,9 @@ public sealed record ValidatorReport
     [JsonInclude]
     internal string? Conflict { get; init; }
 
-    /// <summary>True if the <see cref="Conflict"/> is only that this spare sees no votes of an unreachable or starting holder.</summary>
+    /// <summary>
+    /// True if the only <see cref="Conflict"/> is that this spare sees no votes while the holder is unreachable or starting.
+    /// </summary>
     internal bool MissesVotesOfHolder { get; init; }
 
     /// <summary>The next step for an operator, as text; null if there is none.</summary>

@@ -137,7 +137,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return Taking;
         }
 
-        // A crashed container restarts with the ConfigMap that its pod has mounted. That copy may be too old to revoke the holder record.
+        // A crashed container may restart as the holder: it reads the copy of the ConfigMap that its pod has mounted, which may be too old
+        // to revoke its holder record.
         if (pair.Voter is not null && member is { DiskRecord.State: HolderRecord.Holder, Pod.Phase: PodPhase.Running })
         {
             return Taking;
@@ -193,7 +194,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         return new(pair.Recorded ?? pair.Members.FirstOrDefault(member => WasLastHolder(pair, member)), []);
     }
 
-    /// <summary>Checks whether the records prove that no other member has had the identity since this member released it.</summary>
+    /// <summary>Checks whether the records prove that no other member has had the identity since this member gave it up.</summary>
     private static bool WasLastHolder(PairObservation pair, PairMember member)
     {
         if (member.Record is not { State: HolderRecord.Released, IsEmptiedHolder: false } released || released.Term < pair.Term)
@@ -201,8 +202,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return false;
         }
 
-        // A spare whose record is from the same switch (has the same term) has not taken over. A member with a new disk has no record, and
-        // might have taken over.
+        // A spare whose record was written by the same switch has not taken over. A member with a new disk has no record, and might have
+        // taken over.
         var otherRecords = pair.Members.Where(other => other != member).Select(other => other.Record);
         return pair.Members.Count > 1
             && otherRecords.All(record => record is { State: HolderRecord.Spare } && record.Term == released.Term);
@@ -266,7 +267,9 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     public static long NextTerm(PairObservation pair, DateTimeOffset now) =>
         Math.Max(now.ToUnixTimeSeconds(), pair.Members.Select(PairObservation.TermOf).Append(pair.Term).Max() + 1);
 
-    /// <summary>Checks whether the member's next pod obeys its record. It does not if an old manifest was applied again.</summary>
+    /// <summary>
+    /// True if the member's next pod would choose its identity from its holder record. False if an old manifest was applied again.
+    /// </summary>
     public static bool RestartsByRecord(PairMember member) => member.Set.Template.ObeysRecord;
 
     public static bool IsAsInSpec(PairMember member, ValidatorSpec validator) =>
@@ -295,8 +298,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     }
 
     /// <summary>
-    /// True if the identity never had a holder. If the ConfigMap is missing and a disk is unreadable, any record casts doubt on that: even
-    /// a spare's record may come from a switch to the unreachable member.
+    /// True if the identity never had a holder. Returns false if the ConfigMap is missing, a disk is unreadable and any member has a
+    /// record: even a spare's record may come from a switch to the unreadable member.
     /// </summary>
     private static bool NeverHeld(PairObservation pair) =>
         !pair.HasHadHolder && (!pair.IsTermUnknown || pair.Members.All(member => member.Record is null));

@@ -1,16 +1,17 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Keeps an identity switch away from the identity's leader slots. A client panics if it takes the identity just before a leader slot. A
-/// client that takes it too soon afterwards may lack that block, and can never fetch a block of the identity that it runs with.
+/// The distance that an identity switch keeps from the identity's leader slots. A client panics if it takes the identity just before a
+/// leader slot. If it takes the identity too soon after a leader slot, it may lack that slot's block, and a client cannot fetch blocks that
+/// its current identity produced.
 /// </summary>
 /// <param name="Before">The minimum number of slots until the next leader slot.</param>
 /// <param name="After">The minimum number of slots that the new holder must have replayed since the last leader slot.</param>
 internal sealed record LeaderMargin(int Before, int After)
 {
     /// <summary>
-    /// A delayed command to take the identity is refused within this many slots of a leader slot, which is at least 2.2 seconds. The
-    /// client's block loop needs up to one second to notice a new identity (Agave: block_creation_loop.rs).
+    /// A delayed command to take the identity is refused if a leader slot is within this many slots (at least 2.2 seconds). The client's
+    /// block loop needs up to one second to notice a new identity (Agave: block_creation_loop.rs).
     /// </summary>
     private const int LastChance = 12;
 
@@ -56,6 +57,9 @@ internal sealed record SlotWindow(long First, long Last)
 {
     private const int SlotsToHandOver = 4;
 
-    /// <summary>Returns the window for the release. The holder may lag, and must leave its successor time to take over.</summary>
+    /// <summary>
+    /// Returns the slot range in which the holder may give up the identity. It has no lower bound, because the holder may lag, and it ends
+    /// early enough for the target to take over.
+    /// </summary>
     public SlotWindow ForRelease() => new(0, Last - SlotsToHandOver);
 }

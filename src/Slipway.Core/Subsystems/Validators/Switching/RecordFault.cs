@@ -10,13 +10,17 @@ internal enum RecordFaultKind
     /// </summary>
     LostTerm,
 
-    /// <summary>The term ConfigMap is missing, and a disk that may have the newest term cannot be read.</summary>
+    /// <summary>
+    /// The ConfigMap with the term (the switch counter) is missing, and a disk that may have the newest term cannot be read.
+    /// </summary>
     UnknownTerm,
 
     /// <summary>The voting node's record is revoked, so the node would restart as a spare.</summary>
     RevokedVoter,
 
-    /// <summary>The voting node's record is revoked, and a member whose disk cannot be read may be the holder of the newer term.</summary>
+    /// <summary>
+    /// The voting node's record was revoked by a later switch, which may have moved the identity to a member whose disk cannot be read.
+    /// </summary>
     DoubtfulVoter,
 }
 

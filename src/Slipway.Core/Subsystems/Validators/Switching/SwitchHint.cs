@@ -3,7 +3,7 @@ namespace Slipway.Core.Validators;
 /// <summary>Builds the suggested step for moving an identity away from a failed holder. All views and messages use it.</summary>
 internal static class SwitchHint
 {
-    /// <param name="lost">The holder's node, if it cannot be made to release the identity.</param>
+    /// <param name="lost">The holder's node, if it cannot be made to give up the identity.</param>
     public static NextStep Create(string validator, string target, string? lost) =>
         new(
             lost is null ? $"to vote on {target}, run" : $"make sure that the machine {lost} is switched off, then run",
@@ -28,7 +28,10 @@ internal static class SwitchHint
     public static NextStep AfterSnapshot(NextStep start, string lost) =>
         start.After($"if a switch took the identity from {lost}, first take a snapshot of etcd");
 
-    /// <summary>Advises a check at the console, because any machine in maintenance mode can claim to be the holder's.</summary>
+    /// <summary>
+    /// Suggests confirming at the console that the holder was wiped, and then switching. The check is needed because any machine in
+    /// maintenance mode can claim to be the holder's machine.
+    /// </summary>
     public static NextStep AfterWipe(string validator, string wiped, string target) =>
         new($"make sure at its console that {wiped} was wiped, then run", AdvisedCommand.Switch(validator, target, switchedOff: true));
 }

@@ -49,7 +49,7 @@ internal sealed record SwitchPolicy
     /// <summary>The target's replay is known to advance, so one observation can show that the target is ready.</summary>
     public required bool HasSeenTargetReplay { get; init; }
 
-    /// <summary>A handover waits only for <see cref="LeaderMargin.Least"/>.</summary>
+    /// <summary>True if a handover keeps only the shorter distance from leader slots, <see cref="LeaderMargin.Least"/>.</summary>
     public required bool UsesShortLeaderMargin { get; init; }
 
     /// <summary>The wait for the new holder's first vote is always short, so that an operator is alerted soon.</summary>

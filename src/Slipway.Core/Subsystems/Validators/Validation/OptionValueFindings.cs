@@ -23,8 +23,8 @@ internal static class OptionValueFindings
             "--rpc-send-leader-count" or "--rpc-bigtable-timeout" => CheckNumber(0),
             "--rpc-send-batch-ms" => CheckNumber(1, 100_000),
 
-            // The client sends at most one transaction per millisecond, which limits the batch size. It also retries no transaction before
-            // the next batch, which limits the retry interval.
+            // The client sends at most one transaction per millisecond, so the batch size cannot exceed --rpc-send-batch-ms. Retries wait
+            // for the next batch, so the retry interval cannot be shorter than that value.
             "--rpc-send-batch-size" => CheckNumber(
                 1,
                 Math.Min(FindBatchMs() ?? ulong.MaxValue, 10_000),

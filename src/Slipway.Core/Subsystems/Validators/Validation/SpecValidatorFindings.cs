@@ -28,7 +28,8 @@ internal static class SpecValidatorFindings
             select first.Finding with
             {
                 Nodes = needsName ? first.Node : null,
-                // A malformed patch makes the whole spec unusable, because no pod can be built from it.
+                // An error blocks only this validator, except for a malformed patch. That makes the whole spec unusable, because no pod can
+                // be built from it.
                 Stops = first.Finding.Severity == Severity.Error && ofForm.Count == 0 ? FaultScope.Validator(validator.Name) : null,
             };
     }
@@ -141,7 +142,8 @@ internal static class SpecValidatorFindings
             const string Expected = "its value under variables, or in a Secret of variablesFrom";
             if (argument.UnsetVariable is "HOME" or "PWD" && PathFindings.Check(pod, option) is { Severity: Severity.Error } ofPath)
             {
-                // The variable refers to a directory on another machine. Setting it would only lead to the path error, so report that.
+                // The variable refers to a directory on another machine. Even if it were set, the path would be invalid in the pod, so
+                // report that error instead.
                 yield return ofPath;
                 continue;
             }
@@ -199,7 +201,7 @@ internal static class SpecValidatorFindings
     }
 
     /// <summary>
-    /// Finds peers that belong to another Solana cluster. If all known validators do, one error is reported at the first entry.
+    /// Finds peers that belong to another Solana cluster. If every --known-validator does, one error is reported at the first of them.
     /// </summary>
     private static PodFinding? CheckPeers(FinalPod pod, AgaveOption option)
     {

@@ -24,8 +24,8 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     public bool UsesXdp => node.Client == ValidatorClient.AgaveXdp && Find(AgaveOption.NoXdp) is null;
 
     /// <summary>
-    /// True if Slipway adds --no-xdp-zero-copy. A release that has this option may choose zero copy by itself, and would then not start
-    /// while the filter occupies the XDP slot.
+    /// True if Slipway adds --no-xdp-zero-copy. An Agave release with this option may choose zero copy by itself, and would then fail to
+    /// start while Slipway's XDP filter is attached to the NIC.
     /// </summary>
     public bool DisablesZeroCopy
     {
@@ -42,8 +42,9 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     public CpuSet TakenCpus => CpusOf(AgaveOption.XdpCpus).Union(request.PinsPohByCpuId ? CpusOf(AgaveOption.PohCpu) : CpuSet.Empty);
 
     /// <summary>
-    /// True if an RPC that listens on all addresses is protected from unknown senders. This requires the Talos firewall as well as Cilium's
-    /// policies, because 'slipway policy audit' stops enforcement at once, and a node has no policies for a while after it boots.
+    /// True if an RPC that listens on all addresses is protected from unknown senders. This requires both Cilium's policies and the Talos
+    /// firewall. The policies alone are not enough: 'slipway policy audit' stops enforcing them immediately, and a node has none for a
+    /// while after it boots.
     /// </summary>
     public bool IsRpcGuarded => spec.Policies is { Enabled: true, Audit: false } && TalosFirewall.IsOn(spec, node);
 

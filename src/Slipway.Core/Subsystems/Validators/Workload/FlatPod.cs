@@ -53,7 +53,7 @@ internal sealed class FlatPod
         }
         else if (path == $"{Root}.initContainers.{ValidatorPod.DiskCheck}.command")
         {
-            // The script's arguments only repeat the volumes.
+            // Keep only the script. Its arguments just list the volumes, which are compared separately.
             Scripts.Add($"{list.ElementAtOrDefault(2)}");
         }
         else if (key == "command" && IsOwnScript(list))

@@ -16,7 +16,8 @@ internal sealed record LedgerBudget(string Option, decimal LedgerBytes, decimal 
     private const decimal DefaultLedgerBytes = 500 * Gigabyte;
     private const decimal MinLedgerBytes = 125 * Gigabyte;
 
-    // These are estimates: half of the disk sizes that Anza recommends. The default ledger also takes half of its recommended disk.
+    // Estimates: half of the disk sizes that Anza recommends, because a ledger with the default limit also fills half of its recommended
+    // disk.
     private const decimal MainnetSnapshotBytes = 250 * Gigabyte;
     private const decimal MainnetAccountBytes = 500 * Gigabyte;
 
@@ -90,8 +91,8 @@ internal sealed record LedgerBudget(string Option, decimal LedgerBytes, decimal 
     }
 
     /// <summary>
-    /// Returns the disk space per shred of the limit. A shred takes 1,250 bytes. --limit-ledger-size counts only data shreds, each of which
-    /// comes with a coding shred, so it needs twice that.
+    /// Returns the disk space for each shred that the limit option counts. A shred takes 1,250 bytes. --limit-ledger-size counts only data
+    /// shreds, and each comes with a coding shred, so it needs twice that.
     /// </summary>
     private static decimal GetBytesPerShred(string option) => option == AgaveOption.LedgerSize ? 2500 : 1250;
 

@@ -108,8 +108,8 @@ internal sealed class NodeCommandLine
     }
 
     /// <summary>
-    /// True if Slipway must add Jito's tip keys, which requires a commission option in the arguments. That option also identifies an
-    /// unknown build, because only Jito's build and its forks accept it.
+    /// True if Slipway must add Jito's tip keys, which it does only if the arguments have a commission option. Only Jito's build and its
+    /// forks accept that option, so an unknown build that has it also gets the keys.
     /// </summary>
     private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given) =>
         ClientBuild.MayHaveTips(validator.Build, validator.Image) && Parse(given).Any(option => option.Name == TipOptions.Commission);

@@ -55,7 +55,7 @@ internal sealed class StatefulSetView(Manifest manifest)
 
     public bool HasReadyPod => ReadCount("status", "readyReplicas") > 0;
 
-    /// <summary>True if the existing pod was created from an earlier template. Kubernetes omits a count of 0.</summary>
+    /// <summary>True if the existing pod was created from an earlier template. Kubernetes omits updatedReplicas when it is 0.</summary>
     public bool HasOnlyOlderPod => ReadCount("status", "replicas") > 0 && ReadCount("status", "updatedReplicas") is null or 0;
 
     /// <summary>The Secrets that the pod mounts and needs in order to start.</summary>
@@ -64,7 +64,7 @@ internal sealed class StatefulSetView(Manifest manifest)
         where volume.Field("secret", "secretName") is not null && volume.FieldText("secret", "optional") != "true"
         select new ManifestId("v1", "Secret", Id.Namespace, volume.FieldText("secret", "secretName"));
 
-    /// <summary>The volumes that the StatefulSet's controller adds to the template.</summary>
+    /// <summary>The names of the volumeClaimTemplates, which the StatefulSet controller adds to the pod as volumes.</summary>
     public IEnumerable<string> Claims =>
         manifest.Content.FieldItems("spec", "volumeClaimTemplates").Select(claim => claim.FieldText("metadata", "name"));
 

@@ -14,12 +14,13 @@ namespace Slipway.Core.Validators;
 public static class ValidatorManifest
 {
     /// <summary>
-    /// Kubernetes labels each pod with its StatefulSet's name, '-' and a 10-character hash, and a label value is limited to 63 characters.
+    /// The maximum length of a StatefulSet's name. Kubernetes labels each pod with that name, '-' and a 10-character hash, and a label
+    /// value is limited to 63 characters.
     /// </summary>
     private const int LongestName = 52;
 
     /// <summary>
-    /// Distinguishes the validators' pods if <c>policies.validatorPods</c> overrides one of the standard selector labels.
+    /// The label that distinguishes the validators' pods if <c>policies.validatorPods</c> overrides one of the standard selector labels.
     /// </summary>
     private const string NodeLabel = "slipway.dev/validator-of";
 

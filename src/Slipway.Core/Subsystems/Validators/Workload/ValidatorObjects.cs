@@ -14,8 +14,8 @@ internal static class ValidatorObjects
     public const string Container = "validator";
 
     /// <summary>
-    /// The annotation that changes with a template's settings, but not with its scripts alone. A pod whose value differs from its
-    /// template's needs a restart.
+    /// The annotation with a checksum of the pod template's settings. A change to the scripts alone does not change it. A pod needs a
+    /// restart if its checksum differs from its template's.
     /// </summary>
     public const string Checksum = "slipway.dev/checksum";
 
@@ -77,14 +77,16 @@ internal static class ValidatorObjects
         bool HasSameSettings(PodView? other) =>
             other is not null && (other.FindAnnotation(SettingsChecksum) == settings || other.Checksum == HashWithScriptsOf(other));
 
-        // The user's patch is applied last, so a custom probe counts as a setting.
+        // Hashes the template with the other pod's scripts. The user's patch is applied afterwards, so that a probe from the patch still
+        // counts as a setting.
         string HashWithScriptsOf(PodView? other)
         {
             var copy = template.DeepClone().AsObject();
             CopyScripts(other?.Spec, copy["spec"]!);
             if (new AgaveArguments(spec, node, request).DisablesZeroCopy)
             {
-                // This option only protects the next start, so adding it must not restart a running client.
+                // Leave --no-xdp-zero-copy out of the hash. It matters only at the next start, so adding it must not restart a running
+                // client.
                 PodJson.FindContainer(copy["spec"])!["args"]!.AsArray().RemoveAll(word => $"{word}" == AgaveOption.NoXdpZeroCopy);
             }
 

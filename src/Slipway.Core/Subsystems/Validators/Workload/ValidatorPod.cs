@@ -44,8 +44,9 @@ internal static class ValidatorPod
                     ["image"] = request.Image,
                     ["command"] = ValidatorVolumes.Check(volumes),
                     ["terminationMessagePolicy"] = LogAsReason,
-                    // Limits keep the pod's QoS class Guaranteed. The CPU limit is fractional because a kubelet with full-pcpus-only would
-                    // still count whole CPUs as allocated when it admits the validator, and reject the pod (SMTAlignmentError).
+                    // Limits keep the pod's QoS class Guaranteed. The CPU limit is fractional, so that this container gets no exclusive
+                    // CPUs. A kubelet with full-pcpus-only would still count those as allocated when it admits the validator, and reject
+                    // the pod (SMTAlignmentError).
                     ["resources"] = new JsonObject
                     {
                         ["limits"] = new JsonObject { ["cpu"] = "500m", ["memory"] = "128Mi" },
@@ -202,7 +203,7 @@ internal static class ValidatorPod
         };
     }
 
-    /// <param name="taint"><c>[value:]Effect</c></param>
+    /// <param name="taint">The taint's value and effect, as <c>[value:]Effect</c>.</param>
     private static JsonObject Toleration(string key, string taint)
     {
         var (_, value, effect) = NodeTaint.Parse(key, taint);

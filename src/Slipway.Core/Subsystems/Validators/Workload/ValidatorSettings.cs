@@ -17,7 +17,8 @@ internal static class ValidatorSettings
             let next = after.GetValueOrDefault(path)
             where old != next
             select Change(path, Show(path, old, live), Show(path, next, wanted)),
-            // The checksum decides whether the rest differs, because a live template also has the API server's defaults.
+            // Compare the remaining fields by checksum first. A direct comparison would always find differences, because the API server
+            // adds defaults to a live template.
             .. HashOfRest(live) == HashOfRest(wanted) ? [] : PodDifferences.Find(live, wanted),
         ];
 

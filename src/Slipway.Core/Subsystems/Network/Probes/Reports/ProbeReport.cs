@@ -87,7 +87,8 @@ public sealed record ServeReport(int Port, long Packets, long Bytes, long Echoed
 public sealed record BpfReport(double Seconds, int Cpus, IReadOnlyList<BpfTime> Times);
 
 /// <param name="Hook">
-/// The hook type. "tc" and "xdp" run for each packet. The time of "other" includes interruptions, so it is an upper bound.
+/// The hook type: "tc" and "xdp" programs run for each packet. For "other" programs, the measured time includes time in which they were
+/// interrupted, so it is an upper bound.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BpfTime(string Hook, long Runs, long Nanoseconds);

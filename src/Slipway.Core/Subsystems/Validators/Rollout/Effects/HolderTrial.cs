@@ -6,7 +6,8 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
 /// Tests a validator's new settings on the holder (the node with the staked identity) while the spare keeps the old settings. If the holder
-/// fails, the identity moves back to the spare. The pods show whether a trial is due, so the next run repeats an interrupted trial.
+/// fails, the identity moves back to the spare. Whether this trial is needed is derived from the pods, so the next run repeats an
+/// interrupted trial.
 /// </summary>
 internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
 {
@@ -31,7 +32,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 
     /// <param name="spare">The node that is about to go down.</param>
-    /// <returns>False when no trial was due.</returns>
+    /// <returns>False if no trial was needed.</returns>
     /// <exception cref="SlipwayException">The holder failed, or its state could not be determined.</exception>
     public async Task<bool> RunIfDueAsync(ValidatorSpec validator, NodeSpec spare, CancellationToken cancellationToken)
     {
@@ -116,7 +117,8 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
                 continue;
             }
 
-            // Only the spare's view distinguishes a failing holder from a halted chain or an unreachable Kubernetes API.
+            // Read the votes through the spare's RPC. Only that distinguishes a failing holder from a halted chain or an unreachable
+            // Kubernetes API.
             var seen = await witness.FindVotesAsync(pair.VoteAccount!, cancellationToken);
             var isLagging = seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MaxSlotsMissed;
             if (missed.HasHeld(asked, isLagging))

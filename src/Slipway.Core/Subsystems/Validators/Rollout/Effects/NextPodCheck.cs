@@ -35,7 +35,7 @@ internal sealed class NextPodCheck(
     private StartMoment? AfterReboot => clock.Options.Drain.Skip ? null : StartMoment.AfterDrain;
 
     /// <summary>Checks, without changing anything, whether a node's validator can safely be stopped and started again.</summary>
-    /// <param name="moment">Null when the pod is kept, as in a reboot without a drain.</param>
+    /// <param name="moment">When the replacement pod will start; null if the current pod is kept, as in a reboot without a drain.</param>
     /// <returns>The refusal, or null if the restart is safe.</returns>
     public async Task<SlipwayException?> FindRefusalAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken) =>
         (await JudgeAsync(node, moment, cancellationToken)).Refusal;
@@ -58,8 +58,10 @@ internal sealed class NextPodCheck(
         }
     }
 
-    /// <summary>Runs the checks, then pulls the images on the node and revokes a previous holder's record.</summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <summary>
+    /// Checks that the node's validator can safely be stopped, then pulls the next pod's images and revokes any outdated holder record.
+    /// </summary>
+    /// <exception cref="SlipwayException">Unsafe: the validator cannot safely be restarted.</exception>
     public async Task PrepareStopAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken)
     {
         var (refusal, set, successor) = await JudgeAsync(node, moment, cancellationToken);
@@ -82,7 +84,7 @@ internal sealed class NextPodCheck(
     /// <summary>
     /// Prepares a validator's stop before a reboot. An unreachable Kubernetes API causes only a warning here, because the drain reports it.
     /// </summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <exception cref="SlipwayException">Unsafe: the validator cannot safely be restarted.</exception>
     public async Task CheckRebootAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -99,7 +101,7 @@ internal sealed class NextPodCheck(
     /// Checks all planned restarts and pulls their images. Call this before changing any StatefulSet, because afterwards any eviction would
     /// start the new pod.
     /// </summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <exception cref="SlipwayException">Unsafe: a validator cannot safely be restarted.</exception>
     public async Task PrepareChangesAsync(DesiredState desired, ObservedState observed, CancellationToken cancellationToken)
     {
         foreach (var successor in await CheckChangesAsync(desired, observed, cancellationToken))
@@ -109,7 +111,7 @@ internal sealed class NextPodCheck(
     }
 
     /// <summary>Runs the read-only part of <see cref="PrepareChangesAsync"/>.</summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <exception cref="SlipwayException">Unsafe: a validator cannot safely be restarted.</exception>
     public async Task<IReadOnlyList<NextPodFacts>> CheckChangesAsync(
         DesiredState desired,
         ObservedState observed,
@@ -178,12 +180,12 @@ internal sealed class NextPodCheck(
     }
 
     /// <summary>Throws if the validator's pod cannot start, so that the run does not wait for it.</summary>
-    /// <exception cref="SlipwayException">Preflight.</exception>
+    /// <exception cref="SlipwayException">Preflight: the pod cannot start.</exception>
     public async Task ThrowIfStuckAsync(NodeSpec node, StatefulSetView set, CancellationToken cancellationToken)
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
 
-        // A cordon or competing pods cannot block a pod that is already scheduled.
+        // Check a pod that is already scheduled as if its node had been drained, because a cordon or competing pods can no longer block it.
         var moment = pod?.Node is null ? StartMoment.Now : StartMoment.AfterDrain;
         if (
             pod is not { IsUp: true }

@@ -115,8 +115,8 @@ internal sealed class NextPodFactsReader(ICluster kubernetes, PairAccess pairs)
             return null;
         }
 
-        // During an identity change, a spare may already have the new key. The holder may not, because it would stop voting if it restarted
-        // with that key.
+        // During an identity change, a spare may already have the new key. The holder must not have it, because it would stop voting if it
+        // restarted with that key.
         var isSpare = holder.Node != set.Node;
         var next = isSpare ? pair.AccountIdentity ?? identity : identity;
         var content = await ReadAsync(file);

@@ -4,8 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// The part of the validator gate that handles a validator with a spare: only one of its two nodes goes down at a time, and not while that
-/// node votes.
+/// Ensures that only one of a validator's two nodes goes down at a time, and never while that node votes. The validator gate uses this
+/// class for validators that have a spare.
 /// </summary>
 /// <param name="wipes">True if the nodes' disks will be wiped, which also deletes their holder records.</param>
 internal sealed class PairGate(

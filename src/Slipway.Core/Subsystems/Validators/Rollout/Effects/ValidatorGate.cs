@@ -6,8 +6,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Delays taking a node down until the other validators that it depends on have caught up, and its own validator has a gap without leader
-/// slots. The gate trusts the validators' RPC, because a wrong response can only cause a longer wait or missed leader slots.
+/// Delays taking a node down until the validators that it depends on have caught up, and the node's validator has a gap without leader
+/// slots. RPC responses are trusted, because a wrong response can only cause a longer wait or missed leader slots.
 /// </summary>
 /// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorGate(
@@ -23,7 +23,7 @@ internal sealed class ValidatorGate(
     RunClock clock
 ) : IValidatorGate
 {
-    /// <summary>A start that takes longer than this gets a hint.</summary>
+    /// <summary>If a validator takes longer than this to catch up after its start, the run shows the operator a hint.</summary>
     private static readonly TimeSpan s_usualStart = TimeSpan.FromMinutes(20);
 
     /// <summary>The nodes that passed the gate and are not back yet, each with whether its validator is expected to catch up.</summary>
@@ -123,7 +123,7 @@ internal sealed class ValidatorGate(
                 : ValidatorGateMessages.NeverIdle(node, Options, reason, wait.Hint);
     }
 
-    /// <exception cref="SlipwayException">TimedOut.</exception>
+    /// <exception cref="SlipwayException">TimedOut: the validator did not catch up in time.</exception>
     public async Task AwaitCaughtUpAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         bool isExpected;
@@ -173,7 +173,7 @@ internal sealed class ValidatorGate(
             down = await roster.FindDownAsync(node, _wereDown.Keys, cancellationToken);
             if (!ShouldAwaitHolderStart(candidate, down) && await pairs.RunTrialIfDueAsync(node, cancellationToken))
             {
-                // Everything observed before the trial is out of date.
+                // The trial of the new settings has outdated all observations, so start over.
                 return await TryLetThroughAsync(turn, cancellationToken);
             }
         }
@@ -197,7 +197,7 @@ internal sealed class ValidatorGate(
         }
     }
 
-    /// <summary>Finds a spare that cannot start, so that no switch waits for it.</summary>
+    /// <summary>Finds the holder's spare if that spare cannot start, so that no identity switch waits for it.</summary>
     private async Task<DownValidator?> FindBrokenSpareAsync(NodeSpec holder, CancellationToken cancellationToken)
     {
         if (Options.SkipCatchUp || FindPartner(holder) is not { } spare)

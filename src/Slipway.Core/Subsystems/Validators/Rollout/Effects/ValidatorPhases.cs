@@ -47,8 +47,8 @@ internal sealed class ValidatorsPhase(
     {
         await ChangeAsync(actions, cancellationToken);
 
-        // Check this last, so that one validator's missing Secret blocks no other work. The daemon's single repairs and rollbacks skip the
-        // check.
+        // Check this last, so that one validator's missing Secret blocks no other work. Rollbacks and the daemon's individual repairs skip
+        // the check.
         if (stage == ValidatorStage.Identities && desired is { Steps: null, FormerValidators: null })
         {
             ThrowIfIdentityIsMissing();

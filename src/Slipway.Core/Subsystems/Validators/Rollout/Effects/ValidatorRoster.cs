@@ -162,7 +162,8 @@ internal sealed class ValidatorRoster(
 
             if (own is { IsDeployed: false, State: ValidatorState.CaughtUp or ValidatorState.Behind })
             {
-                // Without a StatefulSet, this record is the only way for this run and the next to know that the validator is missing.
+                // This validator has no StatefulSet, so save a record that it was running. Otherwise, neither this run nor the next could
+                // notice if it does not come back.
                 Remember(folder.ValidatorRecord, node);
             }
         }
@@ -223,8 +224,8 @@ internal sealed class ValidatorRoster(
     }
 
     /// <summary>
-    /// True if the validator that is down blocks this node's restart: either this node is its backup, or the same change may break this
-    /// node too.
+    /// True if the validator that is down blocks this node's restart: either this node is its backup, or the change that broke it may break
+    /// this node too.
     /// </summary>
     private async Task<bool> HoldsBackAsync(NodeSpec down, NodeSpec node, bool wasDownBefore, CancellationToken cancellationToken)
     {

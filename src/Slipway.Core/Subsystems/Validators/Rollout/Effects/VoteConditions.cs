@@ -3,7 +3,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The final conditions of an operator's 'up' or 'rollback': every validator that is expected to vote does vote.</summary>
+/// <summary>Verifies at the end of an operator's 'up' or 'rollback' that every validator that is expected to vote does vote.</summary>
 internal sealed class VoteConditions(
     DesiredState desired,
     PairAccess pairs,
@@ -111,7 +111,7 @@ internal sealed class VoteConditions(
         {
             { Starting: true } or { Pod.State: "pending" } => true,
 
-            // A healthy client's replay is never this far behind, so the lag must be in its votes.
+            // A healthy client's replay is never this far behind. So its votes are lagging, which is not the same as catching up.
             { Healthy: true, SlotsBehind: > CatchUp.HealthyBehind } => false,
             _ => report is { State: ValidatorState.Behind, Stuck: false },
         };

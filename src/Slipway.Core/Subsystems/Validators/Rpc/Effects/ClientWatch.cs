@@ -107,7 +107,8 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
 
             signs = await ConfirmAsync(new(signs.Before, now) { Witness = witness, KeptUpFor = asked.Since(started) }, cancellationToken);
 
-            // A shred that a leader sent far too early stays the newest for hours. A real lag of this size would show in getHealth.
+            // A large lag may be false: a shred that a leader sent far too early remains the client's newest shred for hours. A real lag of
+            // this size would show in getHealth.
             var mayBeStray = now.Received - now.Replayed > CatchUp.HealthyBehind;
             switch (CatchUp.Judge(signs))
             {

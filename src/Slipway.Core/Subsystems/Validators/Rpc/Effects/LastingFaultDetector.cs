@@ -18,7 +18,10 @@ internal sealed class LastingFaultDetector(ICluster kubernetes)
 
     public static LastingFaultDetector For(RunContext run) => new(run.Kubernetes);
 
-    /// <summary>True if a problem is intentional, or is seen again after a delay. It may vanish in between, as in a crash loop.</summary>
+    /// <summary>
+    /// True if a problem is intentional, or is seen again after a delay. The problem need not be visible in between, because a crash loop
+    /// comes and goes.
+    /// </summary>
     public bool Lasts(string node, Advice trouble, RequestTime asked) =>
         trouble.IsIntentional || _troubles.GetOrAdd((node, trouble.Hint), _ => new(s_confirmationDelay)).HasHeld(asked);
 

@@ -18,7 +18,10 @@ internal sealed class ValidatorRpc(
     /// </summary>
     private static readonly TimeSpan[] s_gateSamples = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10)];
 
-    /// <summary>A single short interval for status reports, where a user is waiting and the result is only displayed.</summary>
+    /// <summary>
+    /// The interval over which status reports measure the slot time. One short interval is enough, because a user is waiting and the result
+    /// is only displayed.
+    /// </summary>
     private static readonly TimeSpan[] s_reportSamples = [TimeSpan.FromSeconds(4)];
 
     public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;

@@ -264,8 +264,8 @@ public static class ValidatorSurvey
         var members = reports.Index().Where(one => one.Item.Pair == validator.Name).ToList();
         foreach (var (index, report) in members)
         {
-            // After the vote account is changed to a new identity, the holder of the old identity keeps voting until the end of the next
-            // epoch.
+            // The holder may run with an identity that the vote account no longer names: after a change of identity, the old identity keeps
+            // voting until the end of the next epoch.
             var isUnnamedHolder =
                 report is { Role: ValidatorRoles.Spare, AccountIdentity: not null }
                 && (report.Node, report.Identity) == (pair.Voter?.Node, pair.Voter?.Identity)

@@ -242,9 +242,9 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     private static bool HasStarted(PairMember member) => member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running };
 
     /// <summary>
-    /// Revokes older holder records by raising the term in the ConfigMap, then deletes the pod, which still mounts the old value. The
-    /// deletion also avoids the kubelet's restart backoff, and keeps a pod from 'validator manifest' from starting with the staked key when
-    /// its machine boots.
+    /// Revokes older holder records by raising the term (the switch counter) in the ConfigMap, then deletes the pod, which still mounts the
+    /// old value. The deletion also avoids the kubelet's restart backoff, and keeps a pod from 'validator manifest' from starting with the
+    /// staked key when its machine boots.
     /// </summary>
     /// <returns>The UID of the deleted pod; null if there was no pod.</returns>
     private async Task<string?> RevokeAndDeleteAsync(
@@ -256,7 +256,7 @@ internal sealed class HolderTerminator(SwitchSteps steps, ICluster kubernetes, E
     {
         await steps.RaiseTermAsync(pair, term, cancellationToken);
 
-        // The pod is read again, because a pod that started after the last observation has the old term too.
+        // Read the pod again, because a pod that started after the last observation also mounts the outdated ConfigMap.
         var pod = await kubernetes.FindPodAsync(member.Set.PodId, cancellationToken);
         await DeletePodAsync(member, cancellationToken);
         return pod?.Uid;

@@ -192,7 +192,8 @@ internal sealed class IdentitySwitch(
         {
             try
             {
-                // The identity may run elsewhere from now on, so term 0 marks this vote history as unusable.
+                // The identity may run elsewhere from now on, which makes this member's vote history stale. Recording 0 as the term (the
+                // switch counter) keeps later switches from using that history.
                 var (released, _) = await steps.ReleaseAsync(pair, member, member.Node, term: 0, window: null, cancellationToken);
                 await steps.MarkSparesAsync(pair, [released], term, cancellationToken);
             }

@@ -209,7 +209,10 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         }
     }
 
-    /// <summary>Adds the output of the 'show' step: one line each for the record and two keys, then the client's responses.</summary>
+    /// <summary>
+    /// Parses the output of the 'show' script into the member: one line each for the holder record, the Secret's public key and the
+    /// unstaked public key, followed by the client's RPC responses.
+    /// </summary>
     private PairMember AddResponse(PairMember member, string output, RpcQuestion[] questions, string voteAccount)
     {
         if (output.Split('\n', 4) is not [{ Length: <= MaxRecordLength } record, var secret, var unstaked, var responses])
@@ -246,7 +249,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         var loss = KubeletHealthRules.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
         member = member with { Loss = loss, Problem = member.Kubelet == KubeletReachability.Missed ? loss : member.Problem };
 
-        // Reading the disk of a dead machine would run into a timeout. A terminating pod may belong to a fenced machine.
+        // Do not read the disk of a machine that may be off, because the request would time out. A terminating pod may belong to a fenced
+        // machine.
         if (pair.Claimants.Count == 0 || member is { IsOutOfReach: true } or { Pod.IsEnding: true })
         {
             return member;

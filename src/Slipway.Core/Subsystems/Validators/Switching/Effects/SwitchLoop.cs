@@ -62,7 +62,9 @@ internal sealed class SwitchLoop(
 
     public ValueTask DisposeAsync() => UnlockAsync();
 
-    /// <summary>Reports the original failure if the identity has ended up on a node that the caller did not ask for.</summary>
+    /// <summary>
+    /// Throws the first failure if the switch fell back, and the identity ended up on a node that the caller did not ask for.
+    /// </summary>
     private void ThrowIfTurnedBack()
     {
         var isRequestedHolder = course.Holder == request.Target || request.Alternatives.Contains(course.Holder);
@@ -109,8 +111,8 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.VotesElsewhere)
         {
-            // If this run lost the lock because it renewed too late, report that instead. The votes then come from a switch by the run that
-            // has the lock.
+            // If this run's lock has expired, report that instead. The observed votes then come from a switch by another run, which has
+            // taken the lock.
             await locks.ThrowIfLostAsync();
             throw;
         }
@@ -190,7 +192,9 @@ internal sealed class SwitchLoop(
         return result is MoveResult.Waiting(var reason) ? await TurnBackOrUnlockAsync(pair, reason, cancellationToken) : result;
     }
 
-    /// <summary>Delays the move for a restart of the target or for an obstacle. Both waits release the lock.</summary>
+    /// <summary>
+    /// Delays the move while the target restarts or something else blocks it. The validator's lock is released during the wait.
+    /// </summary>
     /// <returns>The result that replaces the move; null if the move can be made now.</returns>
     private async Task<MoveResult?> DelayIfNeededAsync(
         SwitchMove move,
@@ -252,15 +256,16 @@ internal sealed class SwitchLoop(
         CancellationToken cancellationToken
     )
     {
-        // Leave the target running while the holder starts. Terminating the target would raise the term in the ConfigMap, which could
-        // revoke the holder's record.
+        // Leave the target running while the holder starts. Terminating the target would raise the term (the switch counter) in the
+        // ConfigMap, which could revoke the holder's record.
         var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
         if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
         {
             return await obstacles.ExplainSilenceAsync(pair, target, cancellationToken);
         }
 
-        // Taking the identity without a vote history starts by watching for votes, which also proves that the target is replaying.
+        // A target that gets no vote history first watches for other votes with the identity. That watch also proves that the target's
+        // replay advances.
         var watchesFirst = move == SwitchMove.Take && Handover.Find(pair).Source is null;
         var isReplayWatched = request.Policy.HasSeenTargetReplay || watchesFirst;
         return move switch
@@ -353,10 +358,12 @@ internal sealed class SwitchLoop(
         return hasLastedLongEnough ? null : $"the validator of {member.Node} does not respond";
     }
 
-    /// <summary>Switches to the fallback if it is ready before the target. Otherwise, releases the lock and waits for the target.</summary>
+    /// <summary>
+    /// Makes the fallback node the target if it is ready first. Otherwise, releases the lock and waits for the current target.
+    /// </summary>
     private async Task<MoveResult> TurnBackOrUnlockAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {
-        // Time spent on slow responses also counts against the target, because no node votes meanwhile.
+        // Slow responses also count toward the target's timeout, because no node votes meanwhile.
         if (
             course.FindUsableFallback(pair) is { } fallback
             && !course.MovedAt.IsWithin(s_answerTimeout)

@@ -22,7 +22,7 @@ internal sealed class SwitchMoves(
     private readonly VacancyWatch _vacancy = new(waits, clock);
 
     /// <summary>
-    /// The time at which the original holder was asked to release the identity; null if the switch began with another move.
+    /// The time at which the original holder was asked to give up the identity; null if the switch began with another move.
     /// </summary>
     private Moment? _firstReleasedAt;
 
@@ -52,8 +52,8 @@ internal sealed class SwitchMoves(
     {
         var term = steps.NextTerm(pair);
 
-        // Check that Kubernetes accepts a write of the ConfigMap that revokes holder records. A failover, or a switch that has begun, skips
-        // the check, because a holder that gives up the identity by itself needs no revocation.
+        // Before the first move, check that Kubernetes accepts writes of the ConfigMap that revokes holder records. A failover, or a switch
+        // that has begun, skips the check: a holder that gives up the identity itself needs no revocation.
         if (request.Policy.ChecksTermBeforeHandover && !course.HasBegun)
         {
             await steps.CheckTermAsync(pair, term, cancellationToken);
@@ -71,7 +71,8 @@ internal sealed class SwitchMoves(
         using var take = await steps.ConnectForTakeAsync(pair, target, term, window, cancellationToken);
         await request.Guard.ConfirmAsync(pair, holder, cancellationToken);
 
-        // This is the last chance to cancel. No node votes between the release and the take, so Ctrl-C must not interrupt them.
+        // This is the last chance to cancel. No node votes from when the holder gives up the identity until the target takes it, so Ctrl-C
+        // must not interrupt those steps.
         cancellationToken.ThrowIfCancellationRequested();
         NoteRelease(holder);
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
@@ -87,7 +88,7 @@ internal sealed class SwitchMoves(
         return MoveResult.ObserveAgain;
     }
 
-    /// <summary>Notes that the holder is about to release the identity.</summary>
+    /// <summary>Notes that the holder is about to give up the identity.</summary>
     private void NoteRelease(PairMember holder)
     {
         _vacancy.NoteRelease();
@@ -105,8 +106,8 @@ internal sealed class SwitchMoves(
     /// <summary>Gives the target an identity that no member holds, once it is certain that no machine votes with it.</summary>
     private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember target, CancellationToken cancellationToken)
     {
-        // A resumed switch reuses its term (the switch number in the holder records), which shows that the source's and the target's
-        // records belong to the same switch.
+        // A resumed switch reuses its term (the switch counter in the holder records). Equal terms show that the records of the previous
+        // holder and the target belong to the same switch.
         var source = Handover.Find(observed).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
 
@@ -141,7 +142,10 @@ internal sealed class SwitchMoves(
         return await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken);
     }
 
-    /// <summary>Records the uninvolved members as spares, prepares the target, and makes the source release the identity.</summary>
+    /// <summary>
+    /// Records the uninvolved members as spares, prepares the target, and makes the previous holder give up the identity and return its
+    /// vote history.
+    /// </summary>
     private async Task<PreparedTake> PrepareTakeAsync(
         PairObservation pair,
         PairMember? source,
@@ -169,7 +173,7 @@ internal sealed class SwitchMoves(
         course.NoteSource(source.Node);
         var (releasedSource, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
 
-        // The source is on another node, unless the target's node has a second StatefulSet.
+        // The previous holder is normally on another node. It is on the target's node only if that node has a second StatefulSet.
         var taker = source.Node == Target ? releasedSource : prepared;
         return new(taker, PreviousRecord: target.Record, HasSource: true, history);
     }
@@ -229,8 +233,8 @@ internal sealed class SwitchMoves(
         CancellationToken cancellationToken
     )
     {
-        // In a failover, ConfirmAsync throws if the unresponsive target is the node that the failover chose. The TerminationOptions for
-        // that node lack this check, so it is made here.
+        // A failover must not terminate the target that it chose, so ConfirmAsync throws in that case. It is called here because the
+        // target's TerminationOptions do not include this check.
         await request.Guard.ConfirmAsync(pair, target, cancellationToken);
         if (!course.HasBegun)
         {
@@ -257,7 +261,7 @@ internal sealed class SwitchMoves(
         return await TerminateAsync(pair, member, steps.NextTerm(pair), cancellationToken);
     }
 
-    /// <param name="term">The term to write to the ConfigMap. Holder records with a lower term are revoked.</param>
+    /// <param name="term">The term (the switch counter) to write to the ConfigMap. Holder records with a lower term are revoked.</param>
     private async Task<MoveResult> TerminateAsync(PairObservation pair, PairMember member, long term, CancellationToken cancellationToken)
     {
         var mayWork = course.StateOf(pair, member) is not (MemberState.Taking or MemberState.Hung);
@@ -274,7 +278,7 @@ internal sealed class SwitchMoves(
             await ladder.UnblockHolderAsync(pair, cancellationToken);
         }
 
-        // Raising the term may also have revoked the record of a holder that keeps running, so renew that record.
+        // Raising the term (the switch counter) may also have revoked the record of a holder that keeps running, so renew that record.
         if (pair.Voter is { } voter && voter.Node != member.Node)
         {
             var isRevoked = PairObservation.TermOf(voter) < term;

@@ -62,7 +62,7 @@ internal sealed class SwitchProgress(SwitchRequest request, RunClock clock)
         }
     }
 
-    /// <summary>Marks a resumed switch as begun. The node that released the identity becomes the fallback.</summary>
+    /// <summary>Marks a resumed switch as begun. The node that gave up the identity becomes the fallback.</summary>
     public void NoteSource(string node)
     {
         if (!HasBegun)
@@ -118,7 +118,7 @@ internal sealed class SwitchProgress(SwitchRequest request, RunClock clock)
 
     public bool CanTurnBack(PairObservation pair) => FindUsableFallback(pair) is not null;
 
-    /// <returns>The fallback's member if it is a spare or has released the identity; otherwise null.</returns>
+    /// <returns>The fallback's member if it is a spare or has given up the identity; otherwise null.</returns>
     public PairMember? FindUsableFallback(PairObservation pair)
     {
         if (Fallback is null)

@@ -9,7 +9,7 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>The reason that the status page shows.</summary>
     public string Reason { get; init; } = "an operator asked for it";
 
-    /// <summary>The guard of a failover; null for any other switch.</summary>
+    /// <summary>The guard that confirms the outage and fences machines in a failover; null for any other switch.</summary>
     public ISwitchGuard? Failover { get; init; }
 
     public bool IsFailover => Failover is not null;

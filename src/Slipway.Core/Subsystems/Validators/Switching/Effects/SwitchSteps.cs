@@ -91,7 +91,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         );
 
     /// <param name="releasedAt">
-    /// The time at which the original holder was asked to release the identity; null if the switch began with another move.
+    /// The time at which the original holder was asked to give up the identity; null if the switch began with another move.
     /// </param>
     public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? releasedAt)
     {
@@ -102,7 +102,9 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
     }
 
-    /// <summary>Ensures that the voting node has a valid holder record, and writes the newest term to the ConfigMap.</summary>
+    /// <summary>
+    /// Ensures that the voting node has a valid holder record, and writes the newest term (the switch counter) to the ConfigMap.
+    /// </summary>
     public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (pair.Voter is { } voter && voter != pair.Recorded)
@@ -126,15 +128,16 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         );
 
     /// <summary>
-    /// Checks in a dry run that the term can be raised. If Kubernetes rejected the new term after a client was terminated, no node could
-    /// take over.
+    /// Checks in a dry run that the term (the switch counter) in the ConfigMap can be raised. If Kubernetes rejected that write after a
+    /// client was terminated, no node could take over.
     /// </summary>
     public async Task CheckTermAsync(PairObservation pair, long term, CancellationToken cancellationToken)
     {
         var map = ValidatorObjects.Term(pair.Name, pair.Namespace, term);
         try
         {
-            // A missing ConfigMap cannot be patched. Creating it is harmless, because all readers treat term 0 as missing.
+            // A missing ConfigMap cannot be patched, so create it with the term (the switch counter) at 0. That is harmless, because all
+            // readers treat 0 like a missing ConfigMap.
             if (pair.Term == 0)
             {
                 await WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken);

@@ -13,9 +13,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     public const int WatchedSlots = 24;
 
     /// <summary>
-    /// A node without a vote history takes the identity only when this many slots after the start of the watch are final. The client never
-    /// votes on a final slot, so it cannot vote twice. The margin allows for a previous holder that was some slots ahead of its spare and
-    /// voted up to the end of a leader's four slots.
+    /// A node without a vote history takes the identity only after this many slots, counted from the start of its watch for votes, are
+    /// finalized. A client never votes on a finalized slot, so this prevents double voting. The number allows for a previous holder that
+    /// was some slots ahead of its spare and voted up to the end of a leader's four slots.
     /// </summary>
     private const int QuietSlots = 32;
 
@@ -92,7 +92,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         CancellationToken cancellationToken
     )
     {
-        // The schedule is fetched first, so that the take can follow the last watched slot immediately.
+        // Fetch the leader schedule first, so that the target can take the identity immediately after the watch for votes ends.
         var outlook = await pairs.FindRpc(pair, target).FindOutlookAsync(pair.Identity!, measures: false, cancellationToken);
         var (slot, stall) = await AwaitSilenceAsync(pair, target, vacancy, cancellationToken);
         if (stall is not null)
@@ -115,7 +115,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// </summary>
     /// <param name="vacancy">Receives the result of a completed watch.</param>
     /// <returns>
-    /// The target's replayed slot, and a problem. The problem is null if no machine votes, and otherwise says why that is unknown.
+    /// The target's replayed slot, and a problem. The problem is null if no machine votes; otherwise it says why that could not be
+    /// confirmed.
     /// </returns>
     /// <exception cref="SlipwayException">Unsafe: another machine votes with the identity.</exception>
     private async Task<(long Slot, string? Problem)> AwaitSilenceAsync(
@@ -156,8 +157,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, s_round, cancellationToken);
 
     /// <summary>
-    /// Returns the slot at which the watch starts: the start of an earlier completed watch, or else the baseline's newest slot. Null if
-    /// there is neither.
+    /// Returns the slot from which to watch for votes: the first slot of an earlier completed watch, or else the newest slot read after the
+    /// last holder was terminated. Null if there is neither.
     /// </summary>
     private static long? FindFirstSlot(Vacancy vacancy)
     {
@@ -423,7 +424,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 }
 
 /// <summary>The known facts about an identity that no member holds.</summary>
-/// <param name="IsFresh">True if this run has just seen the holder release the identity.</param>
+/// <param name="IsFresh">True if this run has just seen the holder give up the identity.</param>
 /// <param name="Baseline">The chain's progress, read after the last holder was terminated; null to read it now.</param>
 internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Baseline = null)
 {

@@ -50,8 +50,8 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
     }
 
     /// <returns>
-    /// The recorded holder to suggest restarting, or null. Null while the target's record is unread, because the target may then be the
-    /// newer holder.
+    /// The recorded holder to suggest restarting, or null. Also null if the target's holder record could not be read, because the target
+    /// may then be the newer holder.
     /// </returns>
     public static string? FindHolderToRestart(PairObservation pair, PairMember target) =>
         pair.Voter is null && !target.IsUnread && pair.Recorded?.Node != target.Node ? pair.Recorded?.Node : null;
@@ -166,7 +166,8 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             throw SwitchFailures.ClusterHalted(pair.Name, node, status.Reason);
         }
 
-        // A client that only passes getHealth may be 128 slots behind, which exceeds every leader margin.
+        // Passing getHealth is not enough: the client may still be 128 slots behind, which is more than the safety margin around leader
+        // slots.
         var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || clock.Options.Drain.RestartWindow.Skip);
         if (!isReady && status.WaitsForCluster)
         {

@@ -5,13 +5,15 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Ensures that no machine votes with an identity before the target takes it. Reuses the results of earlier watches.</summary>
 internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
 {
-    /// <summary>For this long after a release, the switch assumes that the identity has not been started elsewhere.</summary>
+    /// <summary>
+    /// For this long after a holder gave up the identity, the switch assumes that the identity has not been started elsewhere.
+    /// </summary>
     private static readonly TimeSpan s_freshReleaseAge = TimeSpan.FromSeconds(30);
 
     private Moment? _releasedAt;
     private Watch? _lastWatch;
 
-    /// <summary>Notes that the holder is about to release the identity.</summary>
+    /// <summary>Notes that the holder is about to give up the identity.</summary>
     public void NoteRelease() => _releasedAt = clock.Now;
 
     /// <summary>Waits until the target can take the identity. It continues the last watch if that is still valid.</summary>
@@ -50,7 +52,7 @@ internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
 }
 
 /// <summary>The result of the steps that prepare the target to take an identity without a holder.</summary>
-/// <param name="Target">The target, with the record that these steps have written.</param>
+/// <param name="Target">The target, with the holder record that the preparation has written.</param>
 /// <param name="PreviousRecord">The target's record as it was observed before these steps.</param>
 /// <param name="HasSource">True if the pair has a <see cref="Handover.Source"/>.</param>
 /// <param name="History">The source's vote history; empty if there is no source.</param>
