@@ -117,7 +117,8 @@ public sealed record CiliumSpec
     public int ValuesOverrideLine { get; init; }
 
     /// <summary>
-    /// The same values, formatted so that each keeps its line and column from cluster.yaml; null if they were not read from that file.
+    /// The Helm value overrides, formatted so that each keeps its line and column from cluster.yaml; null if they were not read from that
+    /// file.
     /// </summary>
     internal string? PlacedValues { get; init; }
 }

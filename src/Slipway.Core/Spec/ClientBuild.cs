@@ -103,8 +103,8 @@ internal sealed partial record ClientBuild(string Name, string Title)
     public HugePagesSpec? HugePages { get; private init; }
 
     /// <summary>
-    /// The RPC methods that Slipway needs to find a restart window, and that this build may lack. Frankendancer has them although it shares
-    /// this entry with Firedancer, so only a call can show whether they are missing.
+    /// The RPC methods that Slipway needs to find a restart window, and that this build may lack. Firedancer and Frankendancer share one
+    /// entry, but Frankendancer has the methods, so Slipway must call them to find out.
     /// </summary>
     public IReadOnlyList<string> MissingRpcMethods { get; private init; } = [];
 
@@ -125,8 +125,8 @@ internal sealed partial record ClientBuild(string Name, string Title)
     }
 
     /// <summary>
-    /// Checks whether the client may be Jito's build or a fork of it. An image's name rules that out only for a Harmonic release that is
-    /// known to lack tips.
+    /// Checks whether the client may be Jito's build or a fork of it. If the spec names no build, this is true for every image except
+    /// Harmonic 4.0 or later, which has no tips.
     /// </summary>
     public static bool MayHaveTips(ClientBuild? named, string image)
     {
@@ -136,8 +136,8 @@ internal sealed partial record ClientBuild(string Name, string Title)
     }
 
     /// <summary>
-    /// Checks whether the client assumes that it votes unless it gets --no-voting, as Jito's build does. Without a named build, only "jito"
-    /// in the image's name counts: matching more images would change their arguments and restart running pods.
+    /// Checks whether the client assumes that it votes unless it gets --no-voting, as Jito's build does. If the spec names no build, this
+    /// is true only if the image's name contains "jito". Matching more images would change their arguments and restart running pods.
     /// </summary>
     public static bool AssumesThatItVotes(ClientBuild? named, string image) =>
         named is null ? MentionsJito(image) : Choose(named, image).HasTips;

@@ -14,7 +14,8 @@ public sealed record ClusterSpec
     public required string Name { get; init; }
 
     /// <summary>
-    /// The Kubernetes API as nodes and operators reach it: a VIP, a DNS name or a load balancer. <c>https://host:port</c>
+    /// The URL (<c>https://host:port</c>) at which nodes and operators reach the Kubernetes API: a virtual IP, a DNS name or a load
+    /// balancer.
     /// </summary>
     public required Uri Endpoint { get; init; }
 

@@ -26,7 +26,7 @@ public sealed class CpuSet : IEquatable<CpuSet>
 
     public static CpuSet Empty { get; } = new([]);
 
-    /// <summary>In ascending order.</summary>
+    /// <summary>The CPU numbers in ascending order.</summary>
     public IReadOnlyList<int> Cpus => [.. _cpus];
 
     public int Count => _cpus.Count;

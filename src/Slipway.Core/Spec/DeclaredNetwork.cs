@@ -40,9 +40,9 @@ internal static class DeclaredNetwork
     }
 
     /// <summary>
-    /// Chooses the link for <see cref="NetworkSpec.VirtualIp"/>: the link whose subnet contains the address. If DHCP hides the subnets, an
-    /// address in the private ranges goes on the private link, and any other on the main link. Returns null for a worker, or if the spec
-    /// has no virtual IP.
+    /// Chooses the link for <see cref="NetworkSpec.VirtualIp"/>: the link whose subnet contains the address. If the subnets are unknown
+    /// because of DHCP, a private address goes on the private link, and any other on the main link. Returns null for a worker, or if the
+    /// spec has no virtual IP.
     /// </summary>
     public static (InterfaceSpec Interface, bool IsVlan)? VirtualIpPlace(NodeSpec node, NetworkSpec network)
     {
@@ -55,7 +55,7 @@ internal static class DeclaredNetwork
         var places =
             from link in node.Interfaces
             from keys in new ILinkAddressing?[] { link.Vlan, link }.OfType<ILinkAddressing>()
-            // The parent link of a VLAN does not use DHCP.
+            // Skip a VLAN's parent link if it has no static address, because such a link does not use DHCP either.
             where keys is VlanSpec || (!node.SharesLink(link) && link is not { Vlan: not null, Addresses.Count: 0 })
             orderby new NetworkLink("", LinkKind.Nic) { Addresses = Parse(keys.Addresses), Routes = Routes(keys) }.IsNeighbor(
                 address

@@ -16,7 +16,7 @@ internal sealed record NetworkSettings
 
     public bool HasKubeSpan { get; init; }
 
-    /// <summary>Null for Talos' default.</summary>
+    /// <summary>KubeSpan's MTU; null for Talos' default.</summary>
     public int? KubeSpanMtu { get; init; }
 
     public IReadOnlyList<string> KubeletSubnets { get; init; } = [];

@@ -54,7 +54,7 @@ public sealed record NetworkSpec
 
     public string DnsDomain { get; init; } = "cluster.local";
 
-    /// <summary>MTU of the nodes' network, 9000 unless the spec says otherwise.</summary>
+    /// <summary>The MTU of the nodes' network. Defaults to 9000 (jumbo frames).</summary>
     public int Mtu { get; init; } = 9000;
 
     /// <summary>

@@ -105,10 +105,12 @@ internal sealed record NicDriver(string Name)
     /// <summary>The kernel module that prevents changing the number of queues, and the first Talos release that includes it.</summary>
     public (string Module, ReleaseVersion Since)? QueuesLockedBy { get; private init; }
 
-    /// <summary>The size of the rings cannot change while a program uses zero copy.</summary>
+    /// <summary>True if the ring sizes cannot be changed while a program uses zero copy.</summary>
     public bool ZeroCopyLocksRings { get; private init; }
 
-    /// <summary>The driver turns the excluded offloads off for XDP, so only a config that turns them on is in conflict.</summary>
+    /// <summary>
+    /// True if the driver itself turns off the offloads that conflict with XDP. There is then a conflict only if a config turns them on.
+    /// </summary>
     public bool TurnsOffloadsOff { get; private init; }
 
     /// <summary>
@@ -235,7 +237,7 @@ internal sealed record NicSetup(int Mtu, int Cpus)
     public int? FreeTxQueues { get; init; }
 }
 
-/// <param name="IsCertain">False when the table lacks the driver's exact limit.</param>
+/// <param name="IsCertain">False if the driver's exact limit is unknown, so the driver might accept the setting after all.</param>
 internal sealed record NicRefusal(string Reason, string Fix, bool IsCertain = true);
 
 internal enum XdpProgram
@@ -257,7 +259,9 @@ internal enum LossCounter
     /// <summary>The 'fifo' column of /proc/net/dev.</summary>
     Fifo,
 
-    /// <summary>Without pause frames, only 'ethtool -S' shows the loss, and the Talos API does not expose those counters.</summary>
+    /// <summary>
+    /// Unless Ethernet pause frames are on, only 'ethtool -S' shows the lost packets, and the Talos API does not expose those counters.
+    /// </summary>
     EthtoolOnly,
 
     /// <summary>Only the hypervisor sees the loss. The 'drop' column counts the packets that the filter dropped.</summary>

@@ -70,7 +70,7 @@ internal sealed class NodeNetwork
 
     public bool HasKubeSpan => Settings.HasKubeSpan;
 
-    /// <summary>Null without KubeSpan. The default is Talos' KubeSpanLinkMTU.</summary>
+    /// <summary>KubeSpan's MTU; null without KubeSpan. The default of 1420 is Talos' KubeSpanLinkMTU.</summary>
     public int? KubeSpanMtu => HasKubeSpan ? Settings.KubeSpanMtu ?? 1420 : null;
 
     /// <summary>Addresses that move between control planes.</summary>
@@ -143,8 +143,8 @@ internal sealed class NodeNetwork
     }
 
     /// <summary>
-    /// Lists the subnets in which the kubelet or etcd has only a DHCP address. Wide public subnets are omitted, because they would admit
-    /// unknown senders.
+    /// Lists the subnets in which the kubelet or etcd has only a DHCP address. Public subnets larger than /22 (IPv6: /64) are omitted,
+    /// because allowing them would admit unknown senders.
     /// </summary>
     private List<Cidr> LeaseRanges(IReadOnlyList<string> subnets, IReadOnlyList<IPAddress> chosen)
     {

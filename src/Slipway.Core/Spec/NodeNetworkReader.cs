@@ -207,8 +207,8 @@ internal static partial class NodeNetworkReader
     }
 
     /// <summary>
-    /// Merges two entries for the same link. Any other kind overrides Nic, which is only the default for a document that refers to a link,
-    /// such as a DHCP document.
+    /// Merges two entries for the same link. Any other link kind overrides Nic, because Nic is only the default for a document that refers
+    /// to a link without defining it, such as a DHCP document.
     /// </summary>
     private static NetworkLink Merge(NetworkLink first, NetworkLink second) =>
         first with

@@ -56,8 +56,8 @@ internal sealed record PortOpening(string Name, string Protocol, PortRange? Port
     public bool IsForEverybody => From.Contains(Everybody) || Cidrs.ParseAll(Networks).Any(MeansEverybody);
 
     /// <summary>
-    /// True for a network larger than a /8, such as half of the internet, because no single sender owns that much. IPv6's private range
-    /// fc00::/7 is exempt.
+    /// True for a network larger than a /8, which counts as open to everybody because no single sender owns that many addresses. IPv6's
+    /// private range fc00::/7 is exempt.
     /// </summary>
     public static bool MeansEverybody(IPNetwork network) =>
         network.PrefixLength < 8 && !(network.PrefixLength == 7 && network.BaseAddress.IsIPv6UniqueLocal);

@@ -42,7 +42,7 @@ public sealed record ProfileSpec
     /// <summary>Further kernel arguments, each a word of the command line.</summary>
     public IReadOnlyList<string> KernelArgs { get; init; } = [];
 
-    /// <summary>net.core.bpf_jit_harden; null leaves it to Talos, which sets 2.</summary>
+    /// <summary>The value of the sysctl net.core.bpf_jit_harden; null keeps Talos' default of 2.</summary>
     public int? BpfJitHarden { get; init; }
 
     /// <summary>One of <see cref="XdpSlots"/>; null uses the default for the client.</summary>
@@ -57,9 +57,9 @@ internal static class XdpSlots
     public const string Tcx = "tcx";
 
     /// <summary>
-    /// Chooses the slot mode. Firedancer always loads an XDP program, so it defaults to follow. Agave loads one only for zero copy
-    /// (xdp/src/transmitter.rs), which the profile does not show. A client that loads a program cannot start while the filter occupies the
-    /// slot.
+    /// Chooses how the filter uses the NIC's XDP slot. A client cannot load its own XDP program while the filter occupies the slot.
+    /// Firedancer always loads one, so it defaults to 'follow', which leaves the slot to the client. Agave loads one only for zero copy
+    /// (xdp/src/transmitter.rs), which the profile does not show, so it defaults to 'own'.
     /// </summary>
     public static string Choose(NodeSpec node)
     {

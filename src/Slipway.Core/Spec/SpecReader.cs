@@ -11,7 +11,9 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecReader
 {
-    /// <summary>Limits on the file's size. A detailed spec of 5,000 nodes has about 200,000 values.</summary>
+    /// <summary>
+    /// Limits on the size of cluster.yaml. They leave room for a detailed spec of 5,000 nodes, which has about 200,000 values.
+    /// </summary>
     internal static readonly YamlLimits Limits = new() { Characters = 8 * 1024 * 1024, Nodes = 250_000 };
 
     /// <param name="file">The file name to show in findings. Relative paths in the spec are not resolved.</param>

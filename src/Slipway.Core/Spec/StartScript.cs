@@ -74,7 +74,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             return RefuseSize(texts[0]);
         }
 
-        // The script's PATH lists the folders of another machine.
+        // Ignore the script's PATH, because it lists directories of the machine that the script was written for.
         _assigned.Remove("PATH");
         var exports = ReadExports();
         _shellProblems.AddRange(_doubts.Where(doubt => doubt.Matters()).Select(doubt => doubt.Problem));
@@ -291,7 +291,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     private void Export(IEnumerable<ArgumentWord> words) => _exported.UnionWith(words.Select(word => word.Text.Split('=')[0]));
 
     /// <summary>
-    /// False for a command without effect: 'set -a' if all variables are already exported, or unsetting a variable that is never set.
+    /// True if the command affects the script's variables. 'set -a' has no effect if all variables are already exported, and neither does
+    /// unsetting a variable that is never set.
     /// </summary>
     private bool Matters(string command) =>
         command.Split('=', ' ') switch

@@ -30,7 +30,7 @@ internal sealed record WrittenArguments
     /// <summary>The variables that the arguments reference.</summary>
     public IReadOnlySet<string> Used { get; init; } = new HashSet<string>();
 
-    /// <summary>The values of the script's own variables at the points where they were expanded.</summary>
+    /// <summary>The values that were substituted for references to the script's own variables.</summary>
     public IReadOnlySet<string> Inserted { get; init; } = new HashSet<string>();
 
     public IReadOnlyList<ScriptProblem> Problems { get; init; } = [];

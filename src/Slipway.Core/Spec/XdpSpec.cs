@@ -48,7 +48,7 @@ public enum FilterMode
 {
     Off,
 
-    /// <summary>Counts what it would drop and drops nothing.</summary>
+    /// <summary>The filter counts the packets that it would drop, but drops none.</summary>
     Observe,
 
     Enforce,
@@ -114,6 +114,6 @@ public sealed record StakeSpec
     /// <summary>The path of a stake list, absolute or relative to cluster.yaml. The list is embedded in the machine config.</summary>
     public string? File { get; init; }
 
-    /// <summary>Line in the spec, for findings.</summary>
+    /// <summary>The line of cluster.yaml that names the stake file, for findings.</summary>
     public int FileLine { get; init; }
 }

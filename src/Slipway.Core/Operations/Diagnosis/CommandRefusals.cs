@@ -8,10 +8,10 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Diagnosis;
 
 /// <summary>
-/// Predicts whether a suggested command would be refused, by running its planner and checks on the facts behind the advice. It assumes that
-/// the command gets the right fingerprints and that a replacement machine is suitable.
+/// Predicts whether a suggested command would be refused, by running its planner and checks on the observed cluster state. It assumes that
+/// the operator passes the right fingerprints and that a replacement machine is suitable.
 /// </summary>
-/// <param name="observed">The observed state with the machines as they responded, including those that a plan excludes.</param>
+/// <param name="observed">The observed state of all machines, including those that a plan excludes as unrecognized.</param>
 /// <param name="plan">The plan of 'up'.</param>
 /// <param name="obstacles">Further reasons why 'up' would stop.</param>
 internal sealed class CommandRefusals(DesiredState desired, ObservedState observed, Plan plan, IReadOnlyList<Advice> obstacles)
@@ -75,7 +75,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
             return refusals.Concat(plan.Refusals).Concat(obstacles.Select(Refuse));
         }
 
-        // A plan leaves out a wiped machine until its fingerprint is confirmed.
+        // A plan excludes a wiped machine until its fingerprint is confirmed, so add back the machines that this command confirms.
         var trusted = WrongMachines.Exclude(scoped, observed);
         var nodes = trusted.Nodes.ToDictionary();
         foreach (var name in command.TrustedNodes.Where(nodes.ContainsKey))
@@ -115,8 +115,8 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
     }
 
     /// <summary>
-    /// Returns a refusal if a restore would find another machine at the node's address. A restore checks the identity of every running
-    /// machine, and also the hostname of each control plane, because it wipes those.
+    /// Returns a refusal if a restore would find a different machine at the node's address. A restore checks the identity of every running
+    /// machine. It also checks the hostname of each control plane, because it wipes their etcd data.
     /// </summary>
     private ChangeRefusal? FindOtherRunningMachine(NodeSpec node)
     {
@@ -142,7 +142,9 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
         return [.. DataLossRules.FindForInstalls(Spec, blank), .. DataDiskRefusals.Find(desired, blank), .. firewalls];
     }
 
-    /// <param name="machine">The blank machine at the node's address; null for one that the operator has yet to name.</param>
+    /// <param name="machine">
+    /// The blank machine at the node's address; null if the operator has not chosen a replacement machine yet.
+    /// </param>
     private ChangeRefusal? FindForReplacement(NodeSpec node, NodeObservation? machine)
     {
         var conflict = machine is null
@@ -185,7 +187,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
         var remaining = Spec with { Nodes = [.. Spec.Nodes.Where(other => other != node)] };
         if (NodeEndpoints.IsAddressOf(node, Spec.Endpoint) && remaining.ControlPlanes.FirstOrDefault() is { } other)
         {
-            // The command moves the endpoint itself.
+            // 'node remove' moves the cluster endpoint to another control plane, so the prediction must do the same.
             remaining = remaining with { Endpoint = new(NodeEndpoints.Format(other)) };
         }
 

@@ -23,14 +23,15 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
     {
         if (state.IsStaleMember && !state.Departure.IsRemoved)
         {
-            // A stale member serves neither the current etcd cluster nor its Kubernetes API, so the cluster loses nothing when it leaves.
+            // A stale member is no longer part of the current etcd cluster or its Kubernetes API, so the cluster loses nothing when it
+            // leaves.
             return MemberListUnavailable(state);
         }
 
         return AddressStaysEndpoint() ?? MemberListUnavailable(state) ?? OthersNotInEtcd() ?? OnlyVotingMember() ?? QuorumAtRisk();
     }
 
-    /// <summary>Refuses while no control plane lists the etcd members. This rule applies to workers too.</summary>
+    /// <summary>Returns a refusal if no control plane can list the etcd members. This rule also applies when a worker leaves.</summary>
     public static ChangeRefusal? MemberListUnavailable(DepartureState state)
     {
         if (state.Cluster.HasEtcdMembers)

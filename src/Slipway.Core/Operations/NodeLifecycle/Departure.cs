@@ -20,7 +20,8 @@ public sealed record Departure(NodeSpec Node)
     public bool IsRemoved { get; init; }
 
     /// <summary>
-    /// The targets of an earlier, unfinished run of this replacement. This run applies their pending changes instead of deferring them.
+    /// The targets (such as nodes) that an earlier, unfinished run of this replacement was changing. This run applies their pending changes
+    /// instead of deferring them.
     /// </summary>
     internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
 

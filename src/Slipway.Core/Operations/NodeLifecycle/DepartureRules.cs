@@ -50,7 +50,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return null;
         }
 
-        // A blank machine at the address is no obstacle, because removing a dead node sends nothing to it.
+        // Allow a blank machine at the address, because removing a dead node sends no request to that machine.
         var isLostInKubernetes = state.Cluster.Nodes is not null && state.RegisteredNode is null or { IsLost: true };
         if (IsDeadRemoval && state.IsBlank && isLostInKubernetes)
         {
@@ -61,7 +61,8 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     }
 
     /// <summary>
-    /// Refuses to let any node except a stale member leave while there are two etcd clusters, or after old members have undone a restore.
+    /// Refuses a departure while etcd is split into two clusters, or after old members have overwritten a restore. Only a control plane
+    /// that the current etcd cluster no longer lists may leave then.
     /// </summary>
     private ChangeRefusal? EtcdClustersConflict()
     {
@@ -220,7 +221,8 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return null;
         }
 
-        // A leftover node has no machine, so etcd's rules treat it as dead even though the operator has not declared it dead.
+        // A node that exists only in the cluster's records has no machine, so the etcd rules treat it as dead even if the operator has not
+        // declared it dead.
         var withLeftoverAsDead = state with { Departure = Departure with { IsDead = CountsAsDead } };
         return new ControlPlaneRules(withLeftoverAsDead, spec, wanted).FindRefusal();
     }
@@ -295,7 +297,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return NextStep.Do(powerOn, $"check the console of {names}; {LateAnswer.Hint}");
         }
 
-        // Without a quorum, an unreachable control plane may be an old member that must stay off.
+        // Do not suggest starting an unreachable control plane while etcd has no quorum: it may be an old member that must stay off.
         if (!state.Cluster.HasEtcdMembers)
         {
             return new NextStep("first bring back etcd: see how with", AdvisedCommand.Status);

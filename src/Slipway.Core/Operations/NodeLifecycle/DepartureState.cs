@@ -56,8 +56,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     public KubernetesNode? RegisteredNode => HasRejoined ? null : FindRegisteredNode();
 
     /// <summary>
-    /// True if the Node object is kept, with its labels, taints and cordon, for a machine that rejoins at once. Restoring them afterwards
-    /// would be too late for the pods that start with the node, and would never happen if the run were killed.
+    /// True if the Node object is kept, with its labels, taints and cordon, for a machine that rejoins immediately. Restoring those later
+    /// would be too late for the pods that start with the node, and a killed run would never restore them.
     /// </summary>
     public bool KeepsRegisteredNode =>
         Departure is { Returns: true, IsDead: false }
@@ -76,7 +76,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
             return byName;
         }
 
-        // Another control plane may have the address by now, so the member must also have this machine's ID, or no name yet.
+        // Another control plane may have the address by now, so the member must also have this machine's etcd member ID, or no hostname
+        // yet.
         return members
             .Where(member => member.IsOn(Node))
             .FirstOrDefault(member => member.Id == Machine?.EtcdMemberId || member.Hostname.Length == 0);
@@ -98,8 +99,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
         // A worker is not allowed to remove the control plane label from its Node.
         var becomesWorker = registered.IsControlPlane && Node.Role == NodeRole.Worker;
 
-        // A kubelet that cannot read the mainboard's UUID reports a different UUID. If that Node were kept, NameRules would treat the wiped
-        // machine as a different machine and refuse to give it the node name.
+        // A kubelet that cannot read the mainboard's UUID reports a different UUID. Do not keep such a Node: NameRules would treat the
+        // wiped machine as a different machine and refuse to give it the node name.
         var hasOtherUuid = NameRules.HasSameUuid(registered, Node, Machine?.Machine) == false;
         return registered.Name == Node.Name && !becomesWorker && !hasOtherUuid;
     }

@@ -47,8 +47,8 @@ internal static class DepartureWarnings
     }
 
     /// <summary>
-    /// Warns that a control plane needs its new fingerprint confirmed. The run would report that only after the wipe, when etcd has already
-    /// lost a member.
+    /// Warns before the wipe that the operator will have to confirm the control plane's new fingerprint. Otherwise the operator would learn
+    /// this only after etcd has lost a member.
     /// </summary>
     public static IEnumerable<string> ConsoleNeeded(DepartureState state)
     {

@@ -161,8 +161,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         }
 
         /// <summary>
-        /// True if this run applies the action. A machine config holds all settings of a node, so updating a target would also apply its
-        /// unrelated pending changes. Such targets are deferred, with the exceptions below.
+        /// True if this run applies the action. An action is deferred if its target already had pending changes, because a machine config
+        /// is applied as a whole and would include them. Rejoining nodes, and talosconfig or kubeconfig updates that this run causes, are
+        /// never deferred.
         /// </summary>
         private bool BelongsToThisRun(PlannedAction action, HashSet<string> pendingTargets)
         {
@@ -178,8 +179,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 return false;
             }
 
-            // The talosconfig was compared with the control planes that remain after the departure. Its change therefore appears to have
-            // been pending before, although this run causes it.
+            // The talosconfig was compared with the control planes that remain after the departure. Its update therefore looks like a
+            // previously pending change, although this run causes it.
             var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
 
             // If this run moves the endpoint, the operator's files must be updated, or they would still point to the node that has left.

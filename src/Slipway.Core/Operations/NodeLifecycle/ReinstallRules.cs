@@ -63,7 +63,9 @@ internal static class ReinstallRules
         return asInstall.Concat(inPreflight).Concat(asChange).Concat(inUpgrade).FirstOrDefault();
     }
 
-    /// <summary>True if the run still has to wipe the machine. The prediction changes the mode of only those machines.</summary>
+    /// <summary>
+    /// True if the run still has to wipe the machine, which is the case if its predicted mode differs from its observed mode.
+    /// </summary>
     private static bool IsYetToBeWiped(string name, ObservedState observed, ObservedState predicted) =>
         observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode;
 
@@ -116,7 +118,7 @@ internal static class ReinstallRules
         {
             foreach (var failure in check.Evaluate(afterWipe).Where(line => line.Outcome == CheckOutcome.Fail))
             {
-                // The advice for the running node is preferred, because that node can still be upgraded.
+                // Prefer the advice computed for the node before its wipe, because the running node can still be upgraded.
                 var stepBeforeWipe = check.Evaluate(beforeWipe).FirstOrDefault(line => line.Name == failure.Name)?.Step;
                 yield return new ChangeRefusal(
                     [node.Name],

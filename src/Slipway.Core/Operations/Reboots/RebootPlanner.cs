@@ -82,10 +82,10 @@ internal static class RebootPlanner
 /// <param name="Talos">The system's Talos version; null if unknown.</param>
 internal sealed record OtherBootEntry(ReleaseVersion? Talos)
 {
-    /// <summary>The system as the node's upgrade mark records it; null if there is no mark.</summary>
+    /// <summary>The system as described in the node's record of its last upgrade; null if there is no such record.</summary>
     public BootedSystem? System { get; init; }
 
-    /// <summary>True if the default entry is not the running system. The other entry is then the system that runs.</summary>
+    /// <summary>True if the other boot entry is the system that is running now, because the node did not boot its default entry.</summary>
     public bool IsRunning { get; init; }
 
     public string Describe() => Talos is null ? "the system of its other boot entry" : $"Talos {Talos} again";

@@ -20,7 +20,7 @@ internal sealed record RestoreFacts
 
     public RestoreRecord? LastRestore => Observed.Local.Restore;
 
-    /// <summary>True if the last restore has finished, and old members have not undone it.</summary>
+    /// <summary>True if the last restore has finished, and no etcd members from before the restore have overwritten its data.</summary>
     public bool IsLastRestoreComplete => LastRestore is { Stage: RestoreStage.Finished } last && !last.IsUndoneBy(Health.Nodes);
 
     /// <summary>True if the request continues a restore that has already finished.</summary>

@@ -1,9 +1,9 @@
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Chooses the control plane that starts from the snapshot. Two restores at the same address get the same cluster ID, and etcd checks only
-/// that ID when it accepts a peer (etcd: rafthttp/http.go). Returning old members would then overwrite the restored data, because their
-/// Raft term is higher.
+/// Chooses the control plane that starts etcd from the snapshot, avoiding the node of the previous restore if possible. Two restores at the
+/// same address get the same cluster ID, and etcd checks only that ID when it accepts a peer (etcd: rafthttp/http.go). Old members that
+/// return could then overwrite the restored data, because their Raft term is higher.
 /// </summary>
 internal static class RestoreNodeSelector
 {

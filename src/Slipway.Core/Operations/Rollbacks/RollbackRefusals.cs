@@ -7,8 +7,8 @@ namespace Slipway.Core.Rollbacks;
 internal static class RollbackRefusals
 {
     /// <summary>
-    /// Finds the reasons to refuse the rollback. Ignores refusals that would apply even if nothing were undone, because they concern the
-    /// current spec, which may be the reason for the rollback.
+    /// Finds the reasons to refuse the rollback. Ignores refusals that would apply even if nothing were undone: they come from the current
+    /// spec, and a mistake in that spec may be why the operator is rolling back.
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {

@@ -51,8 +51,8 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         spec = WithNetworks(requests, []);
         var values = ReadableValues();
         var configs = Configs(requests, secrets, values, findings);
-        // With Cilium before 1.17, these errors make the whole spec invalid. With later versions they block only the affected changes, so
-        // that existing specs with such mistakes still load.
+        // With Cilium before 1.17, errors in the Helm values make the whole spec invalid. With later versions they block only the affected
+        // changes, so that existing specs with such mistakes still load.
         findings.AddRange(
             CiliumValues
                 .Check(spec, folder.File)
@@ -61,7 +61,8 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         findings.AddRange(NetworkFit.Check(spec, folder.File));
         if (HostFamilyFit.Find(spec, new ValueReader(values ?? [])) is { } cut)
         {
-            // Outside a check this is only a warning, so that other commands can still load the spec. 'up' refuses to apply these values.
+            // Report an error only when validating, so that other commands can still load the spec. 'up' refuses to apply these Cilium
+            // values.
             var severity = IsCheck && cut.IsFatal ? Severity.Error : Severity.Warning;
             findings.Add(NetworkFit.ToFinding(spec, folder.File, cut) with { Severity = severity, IsAdvice = !cut.IsFatal });
         }

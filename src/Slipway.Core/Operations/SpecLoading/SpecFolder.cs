@@ -113,7 +113,9 @@ public sealed class SpecFolder(string file, string folder)
         }
     }
 
-    /// <summary>Like <see cref="ThrowIfErrors"/>, but does not throw if every error blocks only a specific change.</summary>
+    /// <summary>
+    /// Throws like <see cref="ThrowIfErrors"/>, but only if an error makes the whole spec unusable rather than blocking one kind of change.
+    /// </summary>
     internal static void ThrowIfClosed(IReadOnlyList<Diagnostic> findings) =>
         ThrowIfErrors(findings.Any(finding => finding.ClosesFile) ? findings : []);
 

@@ -23,9 +23,9 @@ internal static class BootstrapOrder
     }
 
     /// <summary>
-    /// Lists the workers to wait for after the bootstrap. The plan and the run must put each worker in the same phase. The result therefore
-    /// stays the same across the bootstrap (unlike <see cref="EtcdBootstrap.IsYetToCome"/>) and in a resumed run (unlike
-    /// <see cref="EtcdBootstrap.IsCreatedByThisRun"/>).
+    /// Lists the workers to wait for after the etcd bootstrap: all workers of a new cluster, and none otherwise. The plan and the run must
+    /// agree on this list, so it stays the same after the bootstrap (unlike <see cref="EtcdBootstrap.IsYetToCome"/>) and in a resumed run
+    /// (unlike <see cref="EtcdBootstrap.IsCreatedByThisRun"/>).
     /// </summary>
     public static IReadOnlyList<NodeSpec> NodesAfter(DesiredState desired, ObservedState observed)
     {

@@ -73,7 +73,8 @@ public static class Planner
         ];
         if (DeferralRule.Find(desired, trusted, actions) is { } deferral)
         {
-            // Deferred changes are still pending, so they stay in the plan. The deferred nodes must open their firewalls to the others.
+            // Deferred changes are still pending, so they stay in the plan. Plan again with the deferral, because deferred nodes must still
+            // open their firewalls to the other nodes.
             var narrowed = desired with { Deferral = deferral };
             actions = [.. UpPhases.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, trusted))];
             warnings.Add(DeferralRule.Warning(deferral, actions));

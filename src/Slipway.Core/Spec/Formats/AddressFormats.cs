@@ -159,7 +159,8 @@ internal static class AddressFormats
     }
 
     /// <summary>
-    /// True if an address looks like the start of a network. Treating it as one machine would lock out the rest of that network.
+    /// True if the address ends in zeros and so probably names a network. Treating it as a single host would lock out the rest of that
+    /// network.
     /// </summary>
     private static bool MayLackPrefix(IPAddress address) =>
         address.GetAddressBytes() is [_, _, _, 0] or [_, _, _, _, _, _, _, _, 0, 0, 0, 0, 0, 0, 0, 0];

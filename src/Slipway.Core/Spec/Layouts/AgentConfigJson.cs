@@ -24,7 +24,8 @@ public static class AgentConfigJson
     public static bool IsWanted(ClusterSpec spec, NodeSpec node) => spec.Xdp.Mode != FilterMode.Off && ValidatorNodes.Contains(node);
 
     /// <summary>
-    /// True if the node gets a configuration file. In mode off, it gets the file only if its image is known to contain the agent.
+    /// True if the node gets the XDP agent's configuration file. In mode off, it gets the file only if its image is known to contain the
+    /// agent.
     /// </summary>
     internal static bool IsRendered(ClusterSpec spec, NodeSpec node) =>
         spec.Xdp.Mode == FilterMode.Off ? NodeImage.Select(spec, node).Extensions.Contains(FilterExtension.Name) : IsWanted(spec, node);
@@ -89,8 +90,8 @@ public static class AgentConfigJson
 
         if (spec.Xdp is { Quarantine: true, Mode: FilterMode.Guard or FilterMode.Enforce } && NodeQuarantine.ChooseCpus(node) is { } lane)
         {
-            // Always set packetsPerSecond. Agents before 0.3.1 would deliver a whole flood through the quarantine; they reject this key,
-            // and so keep their previous configuration.
+            // Always set packetsPerSecond. Agents before 0.3.1 cannot rate limit the quarantine and would let a whole flood through. This
+            // key makes them reject the configuration and keep their previous one.
             config["quarantine"] = new JsonObject { ["cpus"] = lane.ToString(), ["packetsPerSecond"] = NodeQuarantine.PacketsPerSecond };
         }
 
@@ -108,8 +109,8 @@ public static class AgentConfigJson
     }
 
     /// <summary>
-    /// Renders the configuration for mode off. It lists the loopback interface, because agents up to 0.3.1 occupy XDP slots even in that
-    /// mode, and use every NIC if the file lists no interface.
+    /// Renders the configuration for mode off. It lists only the loopback interface, because agents up to 0.3.1 attach to XDP hooks even in
+    /// that mode, and attach to every NIC if the file lists no interface.
     /// </summary>
     internal static string RenderOff(NodeSpec node) =>
         new JsonObject

@@ -19,7 +19,7 @@ public sealed partial record NodeImage
     /// </summary>
     public string? Archive { get; init; }
 
-    /// <summary>Display name.</summary>
+    /// <summary>The image's display name: the archive's file name, or else the reference.</summary>
     public string Name => Archive is null ? Reference : Path.GetFileName(Archive);
 
     /// <summary>Advice on how to rebuild the image so that a node recognizes it as new.</summary>
@@ -129,7 +129,7 @@ public sealed partial record NodeImage
         }
         else if (AgentConfigJson.IsWanted(spec, node) && !extensions.Exists(FilterExtension.Is))
         {
-            // An operator's own image factory may offer the filter. The spec then lists it as an extension.
+            // Build an installer with the filter, unless the spec lists the filter as an extension from the operator's own image factory.
             var tag = InstallerTag.For(image, spec.Xdp.Version ?? ReleaseVersion.Parse(FilterExtension.Version));
             image = WithFirstInstaller(spec, node, image);
             image = image with { Archive = Path.Combine(spec.InstallerFolder, tag.FileName), IsBuiltByUp = true };

@@ -43,7 +43,7 @@ public sealed record Schematic
         return yaml.ToString();
     }
 
-    /// <summary>64 hexadecimal digits.</summary>
+    /// <summary>The schematic's id: the SHA-256 of its canonical YAML, as 64 hexadecimal digits.</summary>
     public string Id => ComputeId(ToYaml());
 
     internal static string ComputeId(string yaml) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(yaml)));

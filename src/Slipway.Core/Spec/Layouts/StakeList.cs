@@ -24,7 +24,7 @@ public static class StakeList
     private const int MaxEntries = 20_000;
 
     /// <summary>
-    /// Public clusters have hundreds of staked validators. A list with fewer than this number is a test or was truncated.
+    /// A list with fewer stakes than this is probably a test or truncated, because public clusters have hundreds of staked validators.
     /// </summary>
     private const int FewStakes = 50;
 

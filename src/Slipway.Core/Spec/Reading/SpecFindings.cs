@@ -13,7 +13,7 @@ internal sealed class SpecFindings(string file)
 
     public bool ClosesFile => _all.Any(finding => finding.ClosesFile);
 
-    /// <summary>In the order of the file.</summary>
+    /// <summary>The findings, sorted by line and column.</summary>
     public IReadOnlyList<Diagnostic> Sorted => [.. _all.OrderBy(finding => finding.Line).ThenBy(finding => finding.Column)];
 
     public void Error(SpecValue at, string message, string? expected = null, string? hint = null) =>

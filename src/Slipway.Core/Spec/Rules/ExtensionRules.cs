@@ -56,7 +56,7 @@ internal static class ExtensionRules
     private static bool IsStandard(SpecValue? choice) =>
         choice?.Find("installerArchive") is null && choice?.TextOf("installer") is { } image && NodeImage.IsPublic(image);
 
-    /// <summary>Applies the rule of <see cref="ValidatorNodes.Contains"/> to a node that has not been built from its YAML yet.</summary>
+    /// <summary>True if the YAML node describes a validator node, by the same rule as <see cref="ValidatorNodes.Contains"/>.</summary>
     private static bool IsGuarded(SpecValue root, SpecValue node)
     {
         if (node.Find("labels")?.Entries.GetValueOrDefault(ValidatorNodes.LabelKey) is { } label)

@@ -32,7 +32,7 @@ internal static class NodeRules
         else if (count % 2 == 0)
         {
             // This is only a warning, because a running cluster may have lost a control plane. 'up' refuses to create a cluster with an
-            // even number.
+            // even number of control planes.
             findings.Warning(
                 nodes,
                 $"{count} nodes are control planes",

@@ -5,7 +5,9 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about profiles: their names, CPUs, kernel arguments and NICs.</summary>
 internal static class ProfileRules
 {
-    /// <summary>Talos refuses to boot without slab_nomerge and pti=on (pkg/kernel/kspp/kspp.go).</summary>
+    /// <summary>
+    /// The kernel arguments that could override slab_nomerge or pti=on, without which Talos refuses to boot (pkg/kernel/kspp/kspp.go).
+    /// </summary>
     private static readonly string[] s_mandatory = ["pti", "nopti", "slab_nomerge", "slab_merge", "slub_merge", "slub_nomerge"];
 
     private static readonly Dictionary<string, string> s_derived = new()
@@ -55,7 +57,7 @@ internal static class ProfileRules
             var message = $"the profile '{profile.Text}' does not exist, so it has no effect";
             var expected = $"a name under profiles, or {string.Join(", ", ValidatorClients.Names.SkipLast(1))}";
             var hint = similar is null ? null : $"did you mean '{similar}'?";
-            // If profiles are declared, the name must match one; otherwise it may be just a label.
+            // An unknown profile is an error only if the spec declares profiles. Otherwise the name may be meant as a plain label.
             if (declared.Count > 0)
             {
                 findings.Error(profile, message, expected, hint);
@@ -101,7 +103,7 @@ internal static class ProfileRules
             var both = first.Intersect(second);
             var isNetwork = secondKey == "network";
 
-            // Network CPUs that equal the housekeeping CPUs are the default.
+            // The network CPUs may equal the housekeeping CPUs, because that is the default.
             if (both.Count == 0 || (isNetwork && first.Equals(second)))
             {
                 return;
@@ -246,7 +248,9 @@ internal static class ProfileRules
     /// </summary>
     private static string PlainName(string argument) => argument.Split('=')[0].Replace('-', '_');
 
-    /// <param name="isLeftTo">Returns true if the given profile section is responsible for its kernel arguments.</param>
+    /// <param name="isLeftTo">
+    /// Returns true if Slipway derives the kernel arguments of the given profile section, so the spec must not list them itself.
+    /// </param>
     private static void CheckArgument(SpecValue argument, Func<string, bool> isLeftTo, SpecFindings findings)
     {
         var name = argument.Text.Split('=')[0];

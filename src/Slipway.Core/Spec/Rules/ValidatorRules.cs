@@ -58,9 +58,9 @@ internal static class ValidatorRules
     }
 
     /// <summary>
-    /// Checks that each known validator is a valid key, because a truncated key can still match the pattern. The error blocks only this
-    /// validator. An invalid vote account makes the whole spec unusable instead, because failover would watch an account that does not
-    /// exist.
+    /// Checks that each entry of the known validators is a valid public key, because a truncated key can still match the pattern. The error
+    /// blocks only changes to this validator. In contrast, an invalid vote account makes the whole spec unusable, because failover would
+    /// watch an account that does not exist.
     /// </summary>
     private static void CheckKnownValidators(SpecValue validator, SpecFindings findings)
     {

@@ -42,7 +42,7 @@ internal static class VersionRules
     /// <summary>
     /// Warns of a version that is newer than Slipway knows. An error would also block the commands for inspection, backup and recovery.
     /// </summary>
-    /// <returns>True when the version is newer than the table.</returns>
+    /// <returns>True if the version is newer than any that Slipway knows.</returns>
     private static bool WarnIfNewer(SpecValue root, SpecValue value, KnownProduct product, SpecFindings findings)
     {
         var used = new UsedVersion(product, ReleaseVersion.Parse(value.Text), value.Path);
@@ -165,7 +165,7 @@ internal static class VersionRules
 
     private static (string Installed, ReleaseVersion Wanted)? Mismatch(SpecValue image, SpecValue? version)
     {
-        // 'up' refuses an outdated installer that Slipway built. The spec must stay readable for the command that builds the next one.
+        // Skip installers that Slipway built: 'up' refuses an outdated one, and the spec must still load for the command that rebuilds it.
         if (version is null || InstallerTag.Find(image.Text) is not null)
         {
             return null;

@@ -9,7 +9,10 @@ public sealed record PemPair(string Certificate, Sensitive? Key);
 /// </summary>
 public sealed record SecretsBundle
 {
-    /// <summary>Base64 of 32 random bytes; URL-safe alphabet up to Talos 1.13, standard from 1.14; both are read.</summary>
+    /// <summary>
+    /// The cluster id: 32 random bytes in base64. Talos uses the URL-safe alphabet up to 1.13 and the standard alphabet from 1.14; Slipway
+    /// reads both.
+    /// </summary>
     public required string ClusterId { get; init; }
 
     /// <summary>Base64 of 32 random bytes.</summary>
@@ -27,16 +30,16 @@ public sealed record SecretsBundle
     /// <summary>The trustd token, which is machine.token in every config. It has the form <c>[a-z0-9]{6}.[a-z0-9]{16}</c>.</summary>
     public required Sensitive TrustdToken { get; init; }
 
-    /// <summary>ECDSA P-256, O=etcd.</summary>
+    /// <summary>The etcd CA: ECDSA P-256, O=etcd.</summary>
     public required PemPair Etcd { get; init; }
 
-    /// <summary>ECDSA P-256, O=kubernetes.</summary>
+    /// <summary>The Kubernetes CA: ECDSA P-256, O=kubernetes.</summary>
     public required PemPair Kubernetes { get; init; }
 
-    /// <summary>ECDSA P-256, empty subject.</summary>
+    /// <summary>The CA of the Kubernetes API aggregation layer: ECDSA P-256, with an empty subject.</summary>
     public required PemPair KubernetesAggregator { get; init; }
 
-    /// <summary>PEM of a bare key: RSA-4096 PKCS#1, or ECDSA in bundles from before Talos 1.7.</summary>
+    /// <summary>The key that signs service account tokens, as PEM: RSA-4096 PKCS#1, or ECDSA in bundles from before Talos 1.7.</summary>
     public required Sensitive KubernetesServiceAccountKey { get; init; }
 
     /// <summary>The Talos API CA: Ed25519 (O=talos) as talosctl makes it, or ECDSA P-256.</summary>

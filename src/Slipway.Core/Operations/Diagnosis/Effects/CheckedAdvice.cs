@@ -6,7 +6,8 @@ namespace Slipway.Core.Diagnosis.Effects;
 internal static class CheckedAdvice
 {
     /// <summary>
-    /// Like <see cref="ClusterStatus.JudgeAsync"/>, but also reports failing control plane components and checks the advice.
+    /// Gathers the cluster status like <see cref="ClusterStatus.JudgeAsync"/>, adds failing control plane components, and checks that the
+    /// suggested commands would not be refused.
     /// </summary>
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
@@ -15,7 +16,7 @@ internal static class CheckedAdvice
     }
 
     /// <summary>Checks the advice of an error against the cluster as the failed command has left it.</summary>
-    /// <param name="readOnly">A context without facts, for the whole spec.</param>
+    /// <param name="readOnly">A context for the whole spec that has not observed the cluster yet.</param>
     /// <returns>The error with corrected advice, or the same error if its advice is valid or the cluster cannot be observed.</returns>
     public static async Task<SlipwayException> CorrectAsync(
         RunContext readOnly,
@@ -23,7 +24,7 @@ internal static class CheckedAdvice
         CancellationToken cancellationToken
     )
     {
-        // The daemon checks the cluster again by itself.
+        // The daemon's errors need no corrected advice, because the daemon observes the cluster again anyway.
         if (!CommandRefusals.CanCheck(error.Step) || readOnly.Options.Supervisor is not null)
         {
             return error;

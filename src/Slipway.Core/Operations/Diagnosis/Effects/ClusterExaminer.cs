@@ -43,7 +43,7 @@ public static class ClusterExaminer
         report = await ValidatorCheckup.AddAsync(run, report, cancellationToken);
         if (report.Nodes.All(node => node.Role is not null && !node.Checks.Any(IsAboutCondition)))
         {
-            // All these nodes are running, so their checkup need not wait for Kubernetes.
+            // All these nodes are running, so skip observing their conditions, which would wait for Kubernetes.
             return report;
         }
 
@@ -90,7 +90,7 @@ public static class ClusterExaminer
             return line with { Fix = condition.Fix, IsExplained = true };
         }
 
-        // The checks of another machine say nothing about the node.
+        // If a different machine responds at the address, its check results do not apply to the node.
         return line with
         {
             IsExplained = condition.State is NodeState.Stranger or NodeState.Moved,

@@ -30,7 +30,7 @@ internal static class FailingComponents
 
     private static ClusterFinding Describe(NodeSpec node, string pod, string reason, ClusterObservation cluster, Plan pending)
     {
-        // Without the Kubernetes API, a full run would stop at any blank worker.
+        // While the Kubernetes API is down, a full 'up' would stop at any blank worker, so suggest 'up --node' instead.
         var up = cluster.ApiReady ? AdvisedCommand.Up : AdvisedCommand.UpNode(node.Name);
         var step = HasPendingCorrection(node, pod, pending)
             ? new NextStep("the spec has other settings for it: run", up)

@@ -141,8 +141,8 @@ public static class FilterModeOperation
         new(FailureReason.Unsafe, $"no node has the extension {FilterExtension.Name} yet") { Hint = SuggestUp(mode) };
 
     /// <summary>
-    /// Refuses the change while a node has a staged or trial config. Talos accepts only whole configs, so sending the filter's settings
-    /// would activate or discard that config.
+    /// Returns a refusal if a node has a config that is staged or applied in try mode. Talos accepts only whole configs, so sending the
+    /// filter's settings would activate or discard that config.
     /// </summary>
     private static SlipwayException? FindUnsettled(List<NodeObservation> seen, string mode) =>
         seen.Find(one => one is { HasFilterExtension: true, ActiveConfig: not null }) is { } node

@@ -70,7 +70,8 @@ internal static class EnforceOperation
             {
                 Desired = run.Desired,
 
-                // A rollback would lift enforcement while a restarted validator's RPC listens on all addresses, so it is refused.
+                // Suggest 'policy audit' instead of a rollback. A rollback is refused, because it would stop enforcement while a restarted
+                // validator's RPC listens on all addresses.
                 WayBack = run.Desired.Spec.Validators.Count > 0 ? "to stop enforcement: slipway policy audit" : null,
                 Plan = up.Plan with { Actions = [.. added.SelectMany(phase => phase.Plan(run.Desired, observed)), .. up.Plan.Actions] },
                 Phases = new RunPhases([.. checks, .. added, .. up.Phases.All.Skip(checks.Count)])

@@ -8,7 +8,8 @@ using Slipway.Core.Rollouts;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// The phases that 'slipway policy enforce' adds to 'up'. The trial comes first, so a failed trial changes neither spec nor cluster.
+/// The phases that 'slipway policy enforce' adds to 'up'. They test enforcement temporarily first, so a failed test changes neither the
+/// spec nor the cluster.
 /// </summary>
 internal static class EnforcePhases
 {
@@ -40,8 +41,9 @@ internal static class EnforcePhases
         // If the Helm release itself is in audit mode, the Helm upgrade restarts the agents, so no separate restart is needed.
         if (auditing.Count > 0 && !isReleaseInAudit)
         {
-            // The agents of guarded nodes always restart, because a killed run may have left them enforcing only temporarily, for a trial.
-            // The other nodes come last: as long as one of them is in audit mode, a repeated command can detect the unfinished work.
+            // Always restart the agents on nodes with a host policy, because a killed run may have left them in a temporary enforcement
+            // test. Restart the other agents last: while one of them is still in audit mode, a repeated command can detect the unfinished
+            // work.
             phases.Add(CreateRestart([.. guarded.Union(auditing)]));
         }
 
@@ -83,8 +85,8 @@ internal static class EnforcePhases
     }
 
     /// <summary>
-    /// Creates the phase that restarts Cilium's agents. A restart discards the audit option that 'policy audit' set, and the trial's timer,
-    /// which would set the option again.
+    /// Creates the phase that restarts Cilium's agents. A restart discards the audit option that 'policy audit' set. It also discards the
+    /// enforcement test's timer, which would switch the agent back to audit mode.
     /// </summary>
     private static PhaseDefinition CreateRestart(List<NodeSpec> nodes)
     {

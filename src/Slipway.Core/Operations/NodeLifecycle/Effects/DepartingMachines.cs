@@ -31,8 +31,8 @@ internal static class DepartingMachines
             return null;
         }
 
-        // Only a hardware identity can override the spec's fingerprint. If the spec has neither, the responding machine is trusted, and the
-        // pin only keeps the run from reaching another machine later.
+        // Replace the spec's fingerprint only if a hardware identity confirms the machine. With neither a fingerprint nor an identity,
+        // trust the responding machine and pin it, so that the run cannot reach another machine later.
         var hasIdentity = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
         if (!hasIdentity && node.MaintenanceFingerprint is not null)
         {

@@ -13,7 +13,7 @@ internal static class DepartureRecord
 {
     private const string FileName = "removal.txt";
 
-    /// <summary>Returns a copy of the proposal whose run writes the record first.</summary>
+    /// <summary>Returns a copy of the proposal whose run begins by writing its planned steps to the run's folder.</summary>
     public static Proposal AddTo(Proposal proposal, IReadOnlyList<string> names)
     {
         // If the cluster does not exist yet, a removal only edits the spec, so there are no steps to record.

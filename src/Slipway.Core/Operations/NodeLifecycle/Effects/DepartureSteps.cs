@@ -123,8 +123,8 @@ internal sealed class DepartureSteps(
     }
 
     /// <summary>
-    /// Wipes the machine and waits for maintenance mode, which proves that its config is gone. This step also runs without actions, such as
-    /// when the machine is already blank or another node has its address.
+    /// Wipes the machine and waits for maintenance mode, which proves that its config is gone. This step runs even if no wipe is planned,
+    /// such as when the machine is already blank or another node has its address.
     /// </summary>
     public async Task ResetAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -301,7 +301,7 @@ internal sealed class DepartureSteps(
             var wasRequested = await TryRequestRemovalAsync(member, action, cancellationToken);
             if (!wasRequested)
             {
-                // Talos reports no member ID while its etcd is slow. The next attempt needs a new observation to find one.
+                // Talos reports no member ID while its etcd is slow, so observe the other control planes again before the next attempt.
                 await nodes.ObserveAsync(OtherControlPlanes, ObservationDepth.Full, cancellationToken);
                 return "no other control plane reports its etcd member ID";
             }
@@ -354,8 +354,8 @@ internal sealed class DepartureSteps(
             .FirstOrDefault(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
 
     /// <summary>
-    /// Applies the departure rules again if another node responds at the address. In that case no wipe is planned and the wipe's checks are
-    /// skipped, but the leaving node may still run elsewhere.
+    /// Checks again that the node may leave if another node responds at its address. In that case the wipe and its checks are skipped,
+    /// although the leaving node may still run at another address.
     /// </summary>
     private void ThrowIfAddressChangedHands()
     {

@@ -126,7 +126,8 @@ internal static class LeavingProposals
     }
 
     /// <summary>
-    /// Returns an error if there is no etcd for the replacement to join, and the new machine must be in the spec before etcd can start.
+    /// Returns an error if there is no etcd cluster for the replacement to join, and a restore or first 'up' needs the new machine in the
+    /// spec. The command then only edits the spec.
     /// </summary>
     private static SlipwayException? FindMissingCluster(ClusterSpec before, ClusterSpec after, ObservedState observed, Departure departure)
     {
@@ -142,7 +143,8 @@ internal static class LeavingProposals
 
         var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
         var occupiesAddress = before.NodesWith(node.Address).Count > 0;
-        // A restore skips blank workers, but a cluster's first 'up' fails on any machine that differs from the spec.
+        // A restore skips blank workers, so they never block it. A cluster's first 'up' is blocked by any machine that differs from the
+        // spec.
         var blocksRestore = isRunningWorker || (isControlPlane && (!hasSurvivor || occupiesAddress));
         var blocksFirstRun = occupiesAddress && !hasSurvivor && observed is { Local.Bootstrap: null, Cluster.ApiReady: false };
         if (!blocksRestore && !blocksFirstRun)

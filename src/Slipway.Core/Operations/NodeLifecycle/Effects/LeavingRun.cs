@@ -124,7 +124,9 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// <summary>Proposes only the spec edit. Before the cluster is created, a node exists only in the spec.</summary>
     internal Proposal ProposeEditAlone() => new(Complete(new Plan([], [])), new RunPhases([.. CreateEditPhases()]));
 
-    /// <summary>Proposes to write the spec and then fail, for a command whose remaining work needs another command.</summary>
+    /// <summary>
+    /// Proposes a run that writes the spec and then fails with the given error. Used when a different command must do the remaining work.
+    /// </summary>
     internal Proposal ProposeEditThenFail(SlipwayException failure)
     {
         var phases = new RunPhases([.. CreateEditPhases(), DeparturePhases.Fail(failure)]) { AlwaysRuns = true };

@@ -27,7 +27,8 @@ public static class NodeOperations
     /// </param>
     internal static Operation Reprovision(string name, bool hasFingerprint)
     {
-        // A command may plan more than once, and --yes approves every plan. This variable lets later plans be compared with the first.
+        // A command may plan more than once, and --yes approves every plan. Remember whether the first plan wipes the machine, so that
+        // later plans can be compared with it.
         bool? firstPlanWipes = null;
         return async (readOnly, cancellationToken) =>
         {

@@ -39,15 +39,15 @@ internal sealed class ReinstallCheck(RunContext run)
             await runCheck(check);
         }
 
-        // A dry run sends the config to the machine. A blank machine is skipped, because the checks that it may take this node name have
-        // not run yet.
+        // Skip the dry run for a blank machine. A dry run sends the config to the machine, and it has not been verified yet that this
+        // machine may take the node name.
         var isConfigured = run.Facts.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
         await ConfigDryRun.For(run).RunAsync(isConfigured ? [node] : [], cancellationToken);
     }
 
     private IEnumerable<IPreflightCheck> ListChecks(NodeSpec node)
     {
-        // The preflight phase reports the warnings later.
+        // Discard the warnings here, because the preflight phase reports them later.
         var quiet = new RunLog(new CompositeReporter(), run.Ports.Time);
 
         // ReinstallRules has already checked the node itself, as the blank machine that it will be.

@@ -95,7 +95,8 @@ internal sealed class RebootPhase(
             }
             else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
             {
-                // The cordon may come from an interrupted upgrade that wrote no upgrade mark.
+                // An interrupted upgrade may have cordoned the node without recording the upgrade, so refuse if the booted system lacks
+                // required extensions or kernel arguments.
                 throw BootLosses.Refuse(node, lacks);
             }
         }
@@ -152,7 +153,8 @@ internal sealed class RebootPhase(
             return last.Mark with { IsLeft = true, New = BootedSystem.From(before) with { HasFailed = last.RunsFailed } };
         }
 
-        // If the operator chose the previous system in the boot menu, the mark must still record that the new image did not boot.
+        // The operator may have chosen the previous system in the boot menu. Keep the upgrade record unchanged, so that it still shows that
+        // the new image did not boot.
         if (last.Progress == UpgradeProgress.RunsFormer && other.IsRunning)
         {
             return last.Mark;

@@ -40,8 +40,8 @@ internal sealed class FinishRestorePhase(
             throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
         }
 
-        // The restore reverted the spec history and the upgrade marks in Kubernetes, but not the machine configs and images that they
-        // describe. Both are therefore written again.
+        // The restore reverted the spec history and the nodes' upgrade records in Kubernetes, but not the machine configs and images that
+        // they describe. Write the history and the records again.
         await history.RecordAsync(changesCluster: true, appliesAll: false, cancellationToken);
         foreach (var node in desired.ActiveNodes)
         {

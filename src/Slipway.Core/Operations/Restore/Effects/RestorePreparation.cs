@@ -93,7 +93,8 @@ internal static class RestorePreparation
             dead.AddRange(unlisted.Select(name => FindDead(spec, discovered, name)));
         }
 
-        // Dead nodes outside the spec are accepted only if etcd has no leader. Otherwise they may be the members that keep it running.
+        // Accept dead nodes that are not in the spec only if etcd has no leader. If it has one, those nodes may be alive and providing its
+        // quorum.
         if (health.Members is null && health.Up == 0)
         {
             spec = spec with { Nodes = [.. spec.Nodes.UnionBy(dead, node => node.Name)] };
@@ -153,7 +154,7 @@ internal static class RestorePreparation
         var acceptsOldData = request.Mode == RestoreMode.FinishOnly && facts.LastRestore?.IsUndoneBy(facts.Health.Nodes) == true;
         var blankWarnings = RestoreWarnings.ForBlankNodes(facts);
 
-        // The plan is made from the phases, so it is assigned below. The guard reads it only when its phase runs.
+        // The plan is built from the phases, so it is assigned below. DataGuard reads the plan only when its phase runs.
         Plan? plan = null;
         var phases = new RunPhases([
             .. installs ? BlankControlPlanes.Phases : [],

@@ -5,10 +5,10 @@ namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
 /// Prevents a restore from starting two validators with the same staked identity. Each ledger disk records whether its node holds the
-/// identity, and a term: a counter that increases whenever the identity moves. A ConfigMap with the newest term revokes older records, such
-/// as that of a machine that was off during a switch. A restore rolls that ConfigMap back, so its term is rewritten from the disks.
+/// identity, together with a switch counter (the "term"). A ConfigMap stores the newest counter, which invalidates older disk records, such
+/// as that of a machine that was off during a switch. A restore rolls that ConfigMap back, so the counter is rewritten from the disks.
 /// </summary>
-/// <param name="Terms">One entry for each validator whose disks record a term.</param>
+/// <param name="Terms">One entry for each validator whose disks record a switch counter.</param>
 internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadOnlyList<string> Warnings)
 {
     /// <summary>Reads the holder records through Talos, because Kubernetes may be down.</summary>

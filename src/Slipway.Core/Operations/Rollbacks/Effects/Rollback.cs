@@ -80,8 +80,8 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     }
 
     /// <summary>
-    /// Returns the run to undo for the run that the operator selected. If that is an unfinished rollback, returns the run that it was
-    /// undoing, because undoing the rollback would bring back the unwanted change.
+    /// Returns the folder of the run to undo, which is normally the selected run. If the selected run is an unfinished rollback, returns
+    /// the run that it was undoing, because undoing the rollback would bring back the unwanted change.
     /// </summary>
     public static string FindTarget(string runFolder) =>
         IsUnfinished(runFolder) ? Path.Combine(Path.GetDirectoryName(runFolder)!, FormerFiles.FindUndone(runFolder)!) : runFolder;

@@ -50,7 +50,7 @@ public sealed record ClusterStatus
     /// <summary>Why parts of the cluster could not be observed.</summary>
     public required ClusterGaps Gaps { get; init; }
 
-    /// <summary>False until etcd is bootstrapped, when there is no cluster to observe yet.</summary>
+    /// <summary>True once etcd is bootstrapped. Before that, there is no cluster to observe.</summary>
     public required bool Bootstrapped { get; init; }
 
     public required Plan Pending { get; init; }
@@ -159,7 +159,9 @@ public sealed record ClusterStatus
         }
     }
 
-    /// <summary>Adds a notice if the cluster differs from the spec, and this checkout has not seen the last applied spec.</summary>
+    /// <summary>
+    /// Adds a notice if the cluster differs from the spec and was last changed from a spec version that this checkout has not seen.
+    /// </summary>
     internal async Task<ClusterStatus> WithSpecNoticeAsync(RunContext run, CancellationToken cancellationToken) =>
         ApiReady && !Pending.IsAsWanted
             ? this with

@@ -32,7 +32,10 @@ public static class EvidenceGatherer
         CancellationToken cancellationToken
     ) => GatherAsync(run, program, suite, provoked: null, onWait: null, cancellationToken);
 
-    /// <summary>Gathers the evidence, and then tests the packet filter's guard on <paramref name="provoked"/>, if that is set.</summary>
+    /// <summary>
+    /// Gathers the evidence. If <paramref name="provoked"/> is set, then sends test traffic to that node to check the XDP filter's guard
+    /// mode.
+    /// </summary>
     /// <param name="onWait">Called once, with the reason and the timeout, before waiting for stale results to be refreshed.</param>
     internal static async Task<EvidenceReport> GatherAsync(
         RunContext run,

@@ -77,7 +77,8 @@ internal sealed class InstallPhase(
             }
         });
 
-        // Keep watching while workers are still installing, because Talos reports a failed install only once.
+        // Stop watching the installs only in the last install phase, because Talos reports a failed install only once and workers may still
+        // be installing.
         if (isAfterBootstrap || nodes.Count == desired.ActiveNodes.Count)
         {
             await watch.StopAsync();

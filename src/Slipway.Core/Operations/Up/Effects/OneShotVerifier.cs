@@ -62,7 +62,7 @@ internal sealed class OneShotVerifier(Func<PhaseDefinition, Phase> create, bool 
         var isSkipped = pending.SkipsConditionsOf(definition.Id);
         if (phase is VerifyPhase verify)
         {
-            // A pending change must not hide that the network policies no longer protect the validators.
+            // Check the network policies even while changes are pending, so that unprotected validators are always reported.
             return isSkipped ? verify.VerifyLive(pending) : verify.VerifyObserved(checkups);
         }
 

@@ -31,7 +31,8 @@ public static class UpOperation
         var isFirstPlan = true;
         return async (readOnly, cancellationToken) =>
         {
-            // Record the permission only once, so that a later plan sees that the first run has used it.
+            // Store the bootstrap permission only for the first plan. Otherwise a later plan would grant it again after the first run has
+            // used it.
             if (allowBootstrap && isFirstPlan)
             {
                 new BootstrapFile(readOnly.Folder).AllowBootstrap();

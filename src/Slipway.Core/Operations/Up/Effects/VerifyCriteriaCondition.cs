@@ -97,7 +97,8 @@ internal sealed class VerifyCriteriaCondition(
             latest.Cluster.Nodes?.Any(node => !node.Ready) == true
             || latest.Cluster.ReleaseDrift is { Edits.Count: > 0 }
             || !CiliumStatus.TakesOrdinaryPods(desired);
-        // If another tool manages Cilium, its features only cause warnings. OwnerCheck verifies those that Slipway requires.
+        // If another tool manages Cilium, failed feature criteria are only warnings. OwnerCheck verifies the features that Slipway
+        // requires.
         var isManagedExternally = latest.Cluster.Release?.Owner is not null;
         return
         [

@@ -100,7 +100,7 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Chooses the best spare. On a tie, the target of an open switch is preferred, because the failed holder may have become a spare
+    /// Chooses the best spare. On a tie, the target of an unresolved switch is preferred, because the failed holder may have become a spare
     /// since.
     /// </summary>
     public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes, SwitchEntry? last)
@@ -168,7 +168,8 @@ internal static class FailoverRule
 
         if (IsOpenFailover(last))
         {
-            // If the failover's target has died since, it is fenced like any other holder and cannot get the identity back.
+            // Allow another failover if the last failover's target has died. That node is fenced like any other holder and cannot get the
+            // identity back.
             var hasTargetDied = pair.On(last.To) is { IsOutOfReach: true };
             var didNotHelp = last.Result == SwitchResult.Failed || WouldGoBack(outage, last);
             if (didNotHelp && !hasTargetDied)
@@ -181,8 +182,8 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks for signs that the presumed holder was not the node that voted. The presumption can be wrong, because it covers any
-    /// unreachable node, even one that was terminated earlier or was only about to take the identity.
+    /// True if the node that is assumed to be the holder may not be the one that voted. Any unreachable node can be assumed to be the
+    /// holder, even one that was terminated earlier or had not yet taken the identity.
     /// </summary>
     private static bool IsHolderUncertain(string node, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
@@ -198,7 +199,7 @@ internal static class FailoverRule
     /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node, or has yet to do so.</summary>
     public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last)
     {
-        // The records of an unfinished start can remain for months, so they count only while no member can be the holder.
+        // An unfinished start can stay in the history for months, so it counts only while no node can be the holder.
         var isStartOpen = last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
         return !MayHaveHolder(pair) && (isStartOpen || pair.EmptiedHolder is not null);
     }

@@ -19,12 +19,15 @@ internal sealed class VoteTally
 {
     public const int Limit = CatchUp.MaxSlotsMissed;
 
-    /// <summary>The most slots that one poll adds to a count, so that a single poll cannot reach the limit.</summary>
+    /// <summary>
+    /// The maximum number of slots that one poll adds to a count. It is below <see cref="Limit"/>, so that a single poll cannot trigger a
+    /// failover.
+    /// </summary>
     private const int MaxPerPoll = 20;
 
     /// <summary>
-    /// The most slots that count after a poll without progress. A halted chain resumes at a much later slot, and no validator could vote on
-    /// the slots in between.
+    /// The maximum number of slots to count when the previous poll showed no progress. A halted chain resumes at a much later slot, and no
+    /// validator could vote on the slots in between.
     /// </summary>
     private const int MaxAfterPause = 4;
 
@@ -133,7 +136,9 @@ internal sealed class VoteTally
         return new(pulse, replayed, withoutVote, stalled);
     }
 
-    /// <param name="Replayed">The slots that the node replayed between its last two pulses, capped at the maximum for one poll.</param>
+    /// <param name="Replayed">
+    /// The number of slots that the node replayed between its last two readings, capped at the maximum for one poll.
+    /// </param>
     /// <param name="WithoutVote">The slots that the node has replayed since it last saw a new vote.</param>
     /// <param name="Stalled">The slots that other nodes have replayed since this node last advanced.</param>
     private sealed record Count(ClientSlotReading Pulse, long Replayed, long WithoutVote = 0, long Stalled = 0);

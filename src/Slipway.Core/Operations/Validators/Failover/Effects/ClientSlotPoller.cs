@@ -55,10 +55,10 @@ internal sealed class ClientSlotPoller(
 
     /// <summary>
     /// Waits until every client has responded or timed out. A request to a dead holder takes the full timeout, so in the meantime a spare
-    /// is polled repeatedly and its pulses are added to the tally.
+    /// is polled repeatedly and its slot readings are added to the tally.
     /// </summary>
     /// <param name="requests">The latest request to each client. Polling a spare again replaces its entry.</param>
-    /// <returns>True if the wait ended early, because the spare's pulses show that the votes have stopped.</returns>
+    /// <returns>True if the wait ended early, because the spare's slot readings show that the votes have stopped.</returns>
     private async Task<bool> PollSpareWhileWaitingAsync(
         Dictionary<StatefulSetView, Task<ClientSlotReading?>> requests,
         CancellationToken requestToken,
@@ -108,7 +108,7 @@ internal sealed class ClientSlotPoller(
         return (responder, pulse);
     }
 
-    /// <returns>The latest pulse of each node that has responded.</returns>
+    /// <returns>The latest slot reading of each node that has responded.</returns>
     private static async Task<Dictionary<string, ClientSlotReading>> CollectPulsesAsync(
         Dictionary<StatefulSetView, Task<ClientSlotReading?>> requests
     )

@@ -74,8 +74,8 @@ internal sealed class FailoverAttempt(
     }
 
     /// <summary>
-    /// Checks whether the last switch in the history is still open (unsuccessful and not followed by a recovery), and a recovery would
-    /// close it.
+    /// True if the last switch was unsuccessful and the validator has not recovered since. Ignores a switch that found the identity voting
+    /// elsewhere, because a recovery does not resolve that case.
     /// </summary>
     public async Task<bool> HasOpenSwitchAsync(CancellationToken cancellationToken)
     {
@@ -83,10 +83,13 @@ internal sealed class FailoverAttempt(
         return last is not null && last.Result != SwitchResult.VotedElsewhere && last.IsOpen();
     }
 
-    /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
+    /// <summary>
+    /// Records the recovery from an unsuccessful switch once the validator works again, so that the switch does not block the next
+    /// failover.
+    /// </summary>
     /// <param name="replaying">The nodes whose replay has advanced since the previous poll.</param>
     /// <param name="isFirstMessage">
-    /// True if this daemon has not reported a state yet, so the last message may be another daemon's alert.
+    /// True if this daemon has not reported a state yet. The last message that operators received may then be another daemon's alert.
     /// </param>
     public async Task CloseIfRecoveredAsync(IReadOnlyList<string> replaying, bool isFirstMessage, CancellationToken cancellationToken)
     {
@@ -110,8 +113,8 @@ internal sealed class FailoverAttempt(
     }
 
     /// <returns>
-    /// A remark for the notification if the votes have stopped, and only the missing term (the pair's switch counter) prevents the
-    /// failover; otherwise null.
+    /// A remark for the notification if the votes have stopped, but no failover is possible because the pair's switch counter is missing;
+    /// otherwise null.
     /// </returns>
     private static string? ExplainUnknownHolder(PairObservation pair, VoteTally tally, SwitchEntry? last)
     {

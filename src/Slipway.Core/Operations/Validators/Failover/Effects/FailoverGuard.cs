@@ -5,7 +5,9 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Prevents a failover from terminating a working holder, and fences machines when the failover needs it.</summary>
+/// <summary>
+/// Prevents a failover from terminating a working holder, and fences (powers off) machines when the failover requires it.
+/// </summary>
 /// <param name="first">The observation in which the outage was found.</param>
 internal sealed class FailoverGuard(
     PairObservation first,
@@ -27,8 +29,8 @@ internal sealed class FailoverGuard(
     public string? From => outage.From;
 
     /// <summary>
-    /// The nodes to query with a short timeout: the failing holder, which may hang at any moment. That is safe, because a member is never
-    /// terminated only for a missing response.
+    /// The nodes to query with a short timeout: the failing holder, which may hang at any moment. A short timeout is safe, because a
+    /// missing response alone never causes a validator to be terminated.
     /// </summary>
     public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stalled or OutageKind.NoVotes ? [outage.From!] : [];
 

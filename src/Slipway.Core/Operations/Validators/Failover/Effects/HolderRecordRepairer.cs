@@ -10,8 +10,8 @@ namespace Slipway.Core.Failover.Effects;
 internal sealed class HolderRecordRepairer(Action<ValidatorNotification> notify)
 {
     /// <summary>
-    /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before it stores
-    /// the new term (the pair's switch counter).
+    /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before it updates
+    /// the switch counter in Kubernetes.
     /// </summary>
     private readonly Streak _faultStreak = new(TimeSpan.FromSeconds(3));
 
@@ -39,8 +39,8 @@ internal sealed class HolderRecordRepairer(Action<ValidatorNotification> notify)
 
         if (fault.Kind == RecordFaultKind.LostTerm && pair.Term > 0)
         {
-            // Do not repair the term during an open failover. The term is raised when that failover is closed, by the new holder's first
-            // vote or by an operator.
+            // Do not repair the switch counter while a failover is unresolved. The counter is raised when the new holder's first vote, or
+            // an operator, resolves that failover.
             var last = await new SwitchHistory(readOnly.Kubernetes).FindLastAsync(validator, cancellationToken);
             if (last is not null && last.IsOpenFailoverTo(pair.Voter?.Node))
             {

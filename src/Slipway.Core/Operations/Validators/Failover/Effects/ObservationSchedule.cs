@@ -6,7 +6,7 @@ namespace Slipway.Core.Failover.Effects;
 internal sealed class ObservationSchedule(TimeProvider time)
 {
     /// <summary>
-    /// How long without a vote before the pair is observed even though no client reports slots. That observation only serves to notify
+    /// The time without a vote after which the pair is observed, even if no client reports slots. That observation is used only to notify
     /// operators.
     /// </summary>
     private static readonly TimeSpan s_voteTimeout = TimeSpan.FromSeconds(12);
@@ -44,5 +44,5 @@ internal sealed class ObservationSchedule(TimeProvider time)
     private sealed record Observation(Moment At, ObservationTriggers Triggers);
 }
 
-/// <summary>Values that are cheap to read. A change in any of them triggers an observation of the pair.</summary>
+/// <summary>Values that are cheap to read. A change in any of them triggers a full observation of the validator pair.</summary>
 internal sealed record ObservationTriggers(int NodesKeepingUp, bool IsSuspect, bool IsWorking, bool IsLeader, long Term, int Holders);

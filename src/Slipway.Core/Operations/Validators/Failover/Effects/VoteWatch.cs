@@ -33,7 +33,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
     private bool _isInOutage;
 
     /// <summary>
-    /// True if this daemon, as the leader, has checked the switch history since the last outage and found no open switch.
+    /// True if this daemon, as the leader, has checked the switch history since the last outage and found no unresolved switch.
     /// </summary>
     private bool _isHistoryClosed;
 
@@ -42,7 +42,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
     /// </summary>
     private volatile FailoverStage _failover;
 
-    /// <summary>True if the last observation was abandoned. The next then runs to its end, so that rare votes cannot starve it.</summary>
+    /// <summary>
+    /// True if the last observation was cancelled because the votes stopped. The next observation is not cancelled, because intermittent
+    /// votes could otherwise cancel every one.
+    /// </summary>
     private bool _wasObservationAbandoned;
 
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
@@ -164,7 +167,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
 
     /// <summary>
     /// Checks whether more polls are needed to decide if there is an outage. The pair is not observed meanwhile, because observing a dead
-    /// node takes seconds and would delay the count.
+    /// node takes seconds and would delay counting the missed votes.
     /// </summary>
     private bool NeedsMorePulses(RequestTime asked)
     {
@@ -245,7 +248,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
 
         async Task<bool> HasStoppedWorkingAsync(CancellationToken token)
         {
-            // An observation of a validator that does not work is about that fault already.
+            // Do not cancel the observation if the validator was already failing, or if the previous observation was cancelled.
             if (!IsWorking || _wasObservationAbandoned)
             {
                 return false;
@@ -327,7 +330,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
             _failover = FailoverStage.None;
         }
 
-        // If the votes have resumed meanwhile, the next poll must still end this attempt's backoff.
+        // Restore the outage flag. If the votes resumed during the failover, the next poll needs that flag to end this attempt's backoff.
         _isInOutage |= wasInOutage;
         _backoff.Start(result);
         if (result.End == AttemptOutcome.Over)
@@ -351,7 +354,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNotification
         var isFirstMessage = !_news.HasReported;
         if (await attempt.HasOpenSwitchAsync(cancellationToken))
         {
-            // The switch may stay open, so the next observation reads the history again.
+            // The switch may stay unresolved, so leave _isHistoryClosed false. The next observation then reads the history again.
             await attempt.CloseIfRecoveredAsync(replaying, isFirstMessage, cancellationToken);
         }
         else

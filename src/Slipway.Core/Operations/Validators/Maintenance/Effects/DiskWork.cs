@@ -77,8 +77,8 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
             await MarkAsync(target, StopMarks.Emptying, token);
             await pods.RunAsync(target, command, line => log.Remark($"{target.Name}: {PlainText.Escape(line)}"), token);
 
-            // A holder that keeps the staked identity is not marked as emptied, because that mark would allow moving the validator and its
-            // vote history to another Solana cluster.
+            // Do not mark a holder that keeps the staked identity as emptied. That mark would allow moving the validator and its vote
+            // history to another Solana cluster.
             await MarkAsync(target, keepsRole ? StopMarks.Stopped : StopMarks.Emptied, token);
         });
     }

@@ -113,7 +113,7 @@ internal sealed class ValidatorStart(
         var afterStart = sets.Select(set => targets.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set);
         foreach (var other in afterStart.Where(set => !set.IsScaledToZero))
         {
-            // Either StatefulSet may be the one whose pod ignores its holder record.
+            // Check in both directions, because either StatefulSet's pod may ignore its holder record and start with the staked identity.
             ThrowIfConflicts(started, other);
             ThrowIfConflicts(other, started);
         }

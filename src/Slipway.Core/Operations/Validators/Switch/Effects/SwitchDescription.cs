@@ -78,8 +78,8 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
     }
 
     /// <summary>
-    /// Describes the pods that the run may also have to delete. Two holders take turns making each other exit, so the run may find a holder
-    /// that was not visible during planning.
+    /// Describes the pods that the run may also have to delete. When two clients have the identity, they alternately exit on detecting each
+    /// other, so the run may find a holder that was not visible during planning.
     /// </summary>
     private IEnumerable<string> DescribePossibleDeletions()
     {

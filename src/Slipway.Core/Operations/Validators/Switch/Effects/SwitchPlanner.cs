@@ -76,7 +76,7 @@ internal sealed class SwitchPlanner(
         var node = to ?? await defaultTarget.ChooseAsync(pair, cancellationToken);
         if (pair.Voter is { } holder)
         {
-            // If the spare is down, a stuck holder releases the identity and takes it again instead of waiting for the spare.
+            // If the spare is down, a stuck holder gives up the staked identity and takes it again, instead of waiting for the spare.
             var isDefaultTargetDown = to is null && pair.On(node)?.Identity is null;
             var mayStay = holder.Node == node || isDefaultTargetDown;
             if (mayStay && await MustRetakeAsync(pair, cancellationToken))
@@ -89,8 +89,9 @@ internal sealed class SwitchPlanner(
     }
 
     /// <summary>
-    /// Checks whether the holder must release the identity and take it again: its Secret has a new identity, its replay has stalled, or it
-    /// keeps failing to start. A client with a damaged vote history responds as the holder during its replay, and fails only afterwards.
+    /// Checks whether the holder must give up the staked identity and take it again: its Secret has a new identity, its replay has stalled,
+    /// or it keeps failing to start. The last case covers a damaged vote history, with which a client responds normally during replay and
+    /// fails afterwards.
     /// </summary>
     private async Task<bool> MustRetakeAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -121,7 +122,7 @@ internal sealed class SwitchPlanner(
             return true;
         }
 
-        // If no term (the pair's switch counter) is stored in Kubernetes, the pod waits and starts no client.
+        // While Kubernetes stores no switch counter (Term is 0), the pod waits and starts no client.
         if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodProblemFinder.HasFailedRepeatedly(holder.Pod))
         {
             return false;
@@ -159,7 +160,10 @@ internal sealed class SwitchPlanner(
         return silent;
     }
 
-    /// <summary>Finds the unresponsive members that are powered off, and refuses if another cannot be terminated safely.</summary>
+    /// <summary>
+    /// Determines which unresponsive members are powered off. Also returns a refusal if any other unresponsive member cannot be terminated
+    /// safely.
+    /// </summary>
     private async Task<(List<string> PoweredOff, SlipwayException? Refusal)> CheckSilentMembersAsync(
         PairObservation pair,
         List<PairMember> silent,

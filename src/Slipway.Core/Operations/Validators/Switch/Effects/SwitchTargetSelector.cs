@@ -51,8 +51,8 @@ internal sealed class SwitchTargetSelector(
     }
 
     /// <summary>
-    /// Returns the target of the last run if that was a killed switch of this validator. Without it, repeating a switch that was
-    /// killed after its last step would move the identity back.
+    /// Returns the target of the last run if that run was a switch of this validator and was killed. Repeating the command must use the
+    /// same target, or it could move the identity back.
     /// </summary>
     public string? FindUnfinished()
     {
@@ -76,7 +76,7 @@ internal sealed class SwitchTargetSelector(
         return name == validator.Name && validator.Nodes.Contains(node) ? node : null;
     }
 
-    /// <summary>Checks whether an open failover made this node the holder, and the node does not vote.</summary>
+    /// <summary>Checks whether an unresolved failover made this node the holder, and the node does not vote.</summary>
     private async Task<bool> IsFailedFailoverTargetAsync(PairObservation pair, string node, CancellationToken cancellationToken)
     {
         if (pair.Voter?.Node != node)

@@ -6,7 +6,10 @@ namespace Slipway.Core.Operating;
 /// <summary>'slipway validator remove'.</summary>
 internal static class ValidatorRemoval
 {
-    /// <summary>Retires a validator that is no longer in the spec. Restoring etcd does not bring its identity back.</summary>
+    /// <summary>
+    /// Creates the operation that retires a validator that is no longer in the spec. A later etcd restore does not reactivate its staked
+    /// identity.
+    /// </summary>
     public static Operation Create(string validatorOrNode) =>
         (readOnly, cancellationToken) => ProposeAsync(readOnly, validatorOrNode, cancellationToken);
 
