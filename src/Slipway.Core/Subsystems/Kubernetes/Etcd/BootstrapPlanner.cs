@@ -6,8 +6,8 @@ namespace Slipway.Core.Etcd;
 public static class BootstrapPlanner
 {
     /// <summary>
-    /// Plans the etcd bootstrap, unless etcd has or had a member. If etcd was bootstrapped before but lists no member, the run waits for a
-    /// member instead of creating a new cluster.
+    /// Plans the etcd bootstrap for a new cluster. Plans nothing if etcd has or had a member, so that an existing cluster is never replaced
+    /// by an empty one.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
@@ -36,7 +36,7 @@ public static class BootstrapPlanner
             yield return $"{problem}; 'slipway up' renames it to bootstrap.json.damaged and writes a new one";
         }
 
-        // --bootstrap-etcd would not help while a control plane is unreachable.
+        // Suggest --bootstrap-etcd only if all control planes are reachable, because the bootstrap requires a response from each.
         if (
             EtcdBootstrap.HasHappened(desired.Spec, observed) is null
             && !observed.Cluster.IsEtcdLate

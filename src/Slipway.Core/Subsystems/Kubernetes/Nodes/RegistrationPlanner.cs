@@ -9,7 +9,8 @@ namespace Slipway.Core.Registration;
 public static class RegistrationPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
-        // When the API of a new cluster has just come up, its kubelets are about to register.
+        // Plan no restart in a new cluster that has no Cilium yet: its API has only just started, so the kubelets are about to register by
+        // themselves.
         observed.Cluster.Nodes
             is null
         || (observed.Local.IsDayZero && observed.Cluster.Release is null)

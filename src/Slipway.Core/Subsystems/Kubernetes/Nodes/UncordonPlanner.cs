@@ -23,7 +23,8 @@ public static class UncordonPlanner
         var fit = marked
             .Where(node => UpgradeResult.FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local) is null)
             .Select(node => node.Name);
-        // Always include blank machines: it is not yet known whether they will lack anything or need another reboot.
+        // Always plan to uncordon machines in maintenance mode. It is not yet known whether they will lack kernel arguments or extensions,
+        // or need another reboot.
         var blank = marked.Select(node => node.Name).Where(name => observed.Nodes.GetValueOrDefault(name)?.Mode == NodeMode.Maintenance);
         return [.. fit.Except(GoingDown(desired, observed)).Union(blank).Select(name => Uncordon(name, observed))];
     }

@@ -3,12 +3,14 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.KubernetesUpgrades;
 
 /// <summary>
-/// Detects a Kubernetes minor upgrade that stopped because its first API server does not start. That API server may be reverted, although
-/// Kubernetes supports no downgrade. Talos does not report whether it has ever served requests.
+/// Detects a Kubernetes minor upgrade that stopped because the first upgraded API server does not start. Slipway allows reverting that API
+/// server, although Kubernetes supports no downgrade. Talos does not report whether the new version has ever served requests.
 /// </summary>
 internal static class FailedKubernetesUpgrade
 {
-    /// <summary>True if changing from the live to the wanted settings reverts such a failed API server.</summary>
+    /// <summary>
+    /// True if the wanted settings return the node's failing API server to the previous minor version, and that rollback is allowed.
+    /// </summary>
     public static bool IsRevertedBy(
         RunningSettings live,
         RunningSettings wanted,

@@ -57,7 +57,8 @@ internal static class KubeletRefusals
             return step;
         }
 
-        // No control plane is upgraded while an etcd member is missing, so the suggestion above is not enough.
+        // No control plane is upgraded while an etcd member is missing, so upgrading the API servers first may not be possible. Suggest how
+        // to get past that.
         if (IsAheadOfApiServers(desired.Spec.Kubernetes, desired.Spec, observed))
         {
             var edit = new ManualStep.EditSpec(Node: null, "kubernetes.version", $"{running}");

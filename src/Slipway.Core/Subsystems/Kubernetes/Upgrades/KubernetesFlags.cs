@@ -103,7 +103,9 @@ internal static class KubernetesFlags
         return corrected;
     }
 
-    /// <summary>Corrects the entries under a key. Returns true if anything has changed.</summary>
+    /// <summary>
+    /// Updates or removes the entries under <paramref name="key"/> to match the wanted section. Returns true if anything has changed.
+    /// </summary>
     private static bool CorrectMap(YamlMappingNode? section, YamlMappingNode? wantedSection, string key)
     {
         if (section?.Find(key) is not YamlMappingNode entries)

@@ -101,8 +101,8 @@ public static class ConfigPlanner
     }
 
     /// <summary>
-    /// Returns the config to compare with <paramref name="wanted"/>: the node's active config if that differs from the wanted config, and
-    /// otherwise its saved config. Null if unknown.
+    /// Returns the config against which changes are planned: the node's active config if that differs from <paramref name="wanted"/>, and
+    /// otherwise the config saved on its disk. Null if the config is unknown.
     /// </summary>
     public static string? Start(NodeObservation seen, Sensitive wanted) =>
         seen.ActiveConfig is { } active && ConfigDiff.Between(active.Reveal(), wanted.Reveal()).Count > 0
@@ -149,7 +149,8 @@ public static class ConfigPlanner
         seen.Lease is { } lease ? [$"gets its config at {lease}, and responds at {node.Address} from then on"] : [];
 
     /// <summary>
-    /// Discloses that the image factory receives the kernel arguments, which an operator who builds installers locally may not expect.
+    /// Returns a note for the plan that the kernel arguments are sent to the image factory. An operator who builds installers locally may
+    /// not expect that.
     /// </summary>
     private static IEnumerable<string> DescribeFirstInstaller(ClusterSpec spec, NodeSpec node)
     {
@@ -176,7 +177,7 @@ public static class ConfigPlanner
         var differences = ConfigDiff.Compare(live, wanted);
         if (differences.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
-            // An earlier phase changes the Kubernetes images.
+            // Exclude the Kubernetes images from the diff, because an earlier phase changes them.
             live = KubernetesImages.Replace(live, images);
             differences = ConfigDiff.Compare(live, wanted);
         }
@@ -187,7 +188,7 @@ public static class ConfigPlanner
             return FilterSettings.FindStart(config, seen) is { } start ? PlannedAction.Execute(node.Name, start) : null;
         }
 
-        // The config is sent after the upgrade, so its cost depends on the Talos version that the node runs by then.
+        // The config is sent after the Talos upgrade, so whether it needs a reboot depends on the version that the node runs by then.
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
         var settings = SettingRisks.Assess(differences, talos);
         var changes = differences.Select(one => one.Change).ToList();

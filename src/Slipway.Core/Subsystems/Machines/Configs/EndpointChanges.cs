@@ -37,7 +37,7 @@ internal static class EndpointChanges
         var keepsIssuer = after.Issuers.Contains(before.Issuers[0]);
         if (before.Endpoint == after.Endpoint)
         {
-            // The endpoint moved earlier, and this copy of the spec lacks previousEndpoints.
+            // This run does not change the endpoint. Detect a spec that omits previousEndpoints although the endpoint was changed earlier.
             return !keepsIssuer && FindOriginalEndpoint(before) is not null && after.Issuers[0] == after.Endpoint;
         }
 
@@ -46,7 +46,9 @@ internal static class EndpointChanges
         return !keepsIssuer || !keepsName;
     }
 
-    /// <summary>Returns the value that previousEndpoints needs for the spec's endpoint.</summary>
+    /// <summary>
+    /// Returns the endpoints that the spec must list in previousEndpoints, so that existing tokens and certificate names stay valid.
+    /// </summary>
     /// <param name="running">The current settings of the control planes.</param>
     public static List<string> ListPreviousEndpoints(ClusterSpec spec, IReadOnlyList<ConfigCredentials> running)
     {
@@ -63,7 +65,9 @@ internal static class EndpointChanges
     public static ConfigCredentials? ReadRunning(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? ConfigCredentials.Read(config, spec.TalosOf(node)) : null;
 
-    /// <summary>Returns the token issuer if it is or was the endpoint, and null for an issuer that the user chose.</summary>
+    /// <summary>
+    /// Returns the service account token issuer if it is the current or a previous API endpoint; null if the user set a custom issuer.
+    /// </summary>
     private static string? FindOriginalEndpoint(ConfigCredentials trust)
     {
         if (trust.Issuers is not [var issuer, ..] || !MiscFormats.Endpoint.IsValid(issuer))

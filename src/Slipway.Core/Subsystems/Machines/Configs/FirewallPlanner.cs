@@ -42,8 +42,8 @@ public static class FirewallPlanner
         var candidates = Others(desired).Select(node => (Node: node, Peers: inScope));
         if (waiting.Count > 0)
         {
-            // Nodes in the scope normally get their rules with their new configs. That would deadlock here: the config change waits for the
-            // joining nodes, which the old rules block.
+            // Also open the firewalls of this run's nodes to the nodes that are waiting to join. Leaving that to their new configs would
+            // deadlock: the config change waits for the joining nodes, which the old rules block.
             candidates = candidates.Concat(inScope.Except(waiting).Select(node => (node, waiting)));
         }
 
@@ -78,7 +78,10 @@ public static class FirewallPlanner
     public static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen) =>
         Open(desired, node, seen, desired.NodesInScope);
 
-    /// <summary>Copies the firewall sources that allow the given nodes from another config; null if none is missing.</summary>
+    /// <summary>
+    /// Returns <paramref name="config"/> plus the firewall sources with which <paramref name="other"/> allows the given nodes; null if no
+    /// source is missing.
+    /// </summary>
     public static Sensitive? Open(Sensitive config, Sensitive other, IEnumerable<NodeSpec> nodes)
     {
         var peers = NodeAddresses.Collect(nodes);

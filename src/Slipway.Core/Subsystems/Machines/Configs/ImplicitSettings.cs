@@ -16,7 +16,7 @@ internal static class ImplicitSettings
     public static bool MayInclude(ConfigChange change) =>
         NetworkChanges.Touches(change) || change.Document == "HostnameConfig" || ConfigPaths.IsBelow(change.Path, "machine.network");
 
-    /// <summary>True if the wanted config differs from the live one only by making settings explicit that are already in effect.</summary>
+    /// <summary>True if the wanted config only spells out settings that are already in effect on the node.</summary>
     public static bool AreOnlyDifference(NodeObservation seen, string live, string wanted)
     {
         var described = DescribeLinks(seen, live, wanted);

@@ -14,8 +14,8 @@ internal static class InstallImages
     public static string? In(Sensitive config) => s_known.GetValue(config, Read);
 
     /// <summary>
-    /// Returns the wanted config with the node's original installer, if that is an equivalent reference to the same image. An installed
-    /// node no longer uses that installer, so there is no reason to change it.
+    /// Returns the wanted config with the installer reference of the node's current config, if the two references are equivalent. An
+    /// installed node no longer uses this setting, so it does not justify a config change.
     /// </summary>
     public static Sensitive KeepFirstInstaller(ClusterSpec spec, NodeSpec node, NodeObservation seen, Sensitive wanted)
     {

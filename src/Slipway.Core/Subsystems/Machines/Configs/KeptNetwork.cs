@@ -57,7 +57,9 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         return ForOwnKey(needed, network, seen);
     }
 
-    /// <summary>Plans to delete Slipway's META key on each node that has a config, or gets one in this run.</summary>
+    /// <summary>
+    /// Plans to delete the network settings that Slipway saved in META, on each node that has a config or gets one in this run.
+    /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         [
             .. from node in desired.ActiveNodes
@@ -83,7 +85,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         return new(Gap: "META has another network in key 0x0a, which Slipway did not write and does not replace");
     }
 
-    /// <summary>Builds Slipway's META key from the links that the key format supports, and reports the other links as a gap.</summary>
+    /// <summary>Builds the META value from the links that its format supports, and lists the other links in <see cref="Gap"/>.</summary>
     private static KeptNetwork ForOwnKey(List<KeptLink> needed, NodeNetwork network, NodeObservation seen)
     {
         var kept = needed.FindAll(link => MetaNetworkWriter.CanDescribe(link.Live, seen));

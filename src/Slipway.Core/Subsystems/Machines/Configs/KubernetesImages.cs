@@ -63,7 +63,7 @@ internal static class KubernetesImages
         return MachineConfigText.Write(documents);
     }
 
-    /// <summary>Adds the part's field to the v1alpha1 document.</summary>
+    /// <summary>Adds the component's section, such as <c>cluster.proxy</c>, to the v1alpha1 document.</summary>
     private static YamlMappingNode? AddSection(KubernetesPart part, IReadOnlyList<ConfigDocument> documents)
     {
         var place = documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root;

@@ -4,8 +4,8 @@ namespace Slipway.Core.Configs;
 internal static class MetaNetworkWriter
 {
     /// <summary>
-    /// The priority of the first route in the key. It must differ from 1024, the priority of the config's routes, because the key and the
-    /// config are active together and Linux rejects two gateways with the same priority.
+    /// The priority of the first route in the META value. It must differ from 1024, the priority of the machine config's routes: both sets
+    /// of routes are active together, and Linux rejects two gateways with the same priority.
     /// </summary>
     private const int FirstPriority = 2048;
 
@@ -39,7 +39,8 @@ internal static class MetaNetworkWriter
     }
 
     /// <summary>
-    /// Writes the entries for a link and its lower links. A NIC needs an entry only for a small MTU, because Talos brings it up.
+    /// Writes the entries for a link and its lower links (bond members or a VLAN's parent). Talos brings NICs up by itself, so a NIC needs
+    /// an entry only if its MTU is below 1500.
     /// </summary>
     private static IEnumerable<string> Links(LinkObservation link, NodeNetwork network, NodeObservation seen)
     {

@@ -6,15 +6,15 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Builds an intermediate config for a network change that is combined with a change that needs a reboot. Talos applies this config
-/// immediately, so it can be tested; the rest follows with the reboot.
+/// Builds an intermediate config that changes only the network, for an update whose other changes need a reboot. Talos applies this config
+/// without a reboot, so the network can be tested first.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFirst
 {
     /// <summary>
-    /// Returns the live config with the new network. If that is invalid, as after an upgrade to a Talos version with other documents,
-    /// returns the new config without the changes that need a reboot. Null if neither works.
+    /// Returns the live config with the new network settings. If that combination is invalid, as it can be after a Talos upgrade, returns
+    /// the wanted config without the changes that need a reboot. Returns null if neither is usable.
     /// </summary>
     /// <param name="talos">The node's Talos version when the config is sent; null when it is not known.</param>
     public static Sensitive? Select(string live, string wanted, ReleaseVersion? talos)
@@ -24,7 +24,7 @@ public static class NetworkFirst
             return null;
         }
 
-        // Errors that the node accepted before do not matter.
+        // Ignore validation errors that the live config has too, because the node has already accepted that config.
         var accepted = Errors(live, talos).ToHashSet(StringComparer.Ordinal);
         return Accept(Blend(Documents(live), Documents(wanted))) ?? Accept(WithoutReboots(live, wanted, talos));
 
@@ -42,9 +42,9 @@ public static class NetworkFirst
     }
 
     /// <summary>
-    /// Adds the wanted kubelet and etcd subnets to the config with the new links, if the current subnets could let those services change
-    /// their addresses. Both choose a new address as soon as a link's address changes, and etcd announces it to its peers immediately
-    /// (Talos: internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go).
+    /// Adds the wanted kubelet and etcd subnets to the intermediate config, if those services could otherwise switch to another address.
+    /// Both choose a new address as soon as a link's address changes, and etcd announces it to its peers immediately (Talos:
+    /// internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go).
     /// </summary>
     private static string WithSubnets(string config, NodeNetwork live, NetworkSettings wanted)
     {
@@ -67,8 +67,8 @@ public static class NetworkFirst
             var etcd = Child(Child(legacy, "cluster"), "etcd");
             etcd.Put("subnet", null);
             etcd.Put("advertisedSubnets", YamlBuilder.Texts(wanted.EtcdSubnets));
-            // etcd's listen addresses change only at boot. Keep the live value, so that the next plan still finds a difference and reboots
-            // the node if this run is killed.
+            // Keep the live listen subnets, because etcd applies them only at boot. If this run is killed, the next plan then still finds a
+            // difference and reboots the node.
             etcd.Put("listenSubnets", etcd.Find("listenSubnets") ?? YamlBuilder.Texts(["0.0.0.0/0", "::/0"]));
         }
 
@@ -125,8 +125,8 @@ public static class NetworkFirst
     }
 
     /// <summary>
-    /// Replaces machine.network, but keeps the live hostname and extra host entries. These are not link settings, and the documents that
-    /// replace them conflict with fields that can change only with a reboot.
+    /// Replaces machine.network, but keeps the live hostname and extra host entries, which are not link settings. Their newer document
+    /// forms would conflict with fields that can change only with a reboot.
     /// </summary>
     private static void SetNetwork(YamlMappingNode root, YamlMappingNode? network)
     {

@@ -99,7 +99,8 @@ public static class NodeRenderer
         List<PatchSource> patches = [.. TalosPatches.For(config, request), .. NodePatches.For(config, request), .. request.Patches];
         if (request.Node.Role == NodeRole.ControlPlane && request.Spec.PreviousEndpoints.Count > 0)
         {
-            // These patches come last, because the patches of an imported cluster may delete the certificate names.
+            // Add the patches for previous endpoints last, because the patches of an imported cluster may delete the certificate names that
+            // they add.
             var patched = ConfigPatcher.Apply(read, patches, request.Spec.Talos, new SourceMap(read.Places), new List<Diagnostic>());
             patches.AddRange(PreviousEndpointPatches.For(new BaseConfig(request.Spec.Talos, patched), request.Spec));
         }

@@ -11,8 +11,8 @@ internal static partial class SettingRisks
     private const string Filter = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
     /// <summary>
-    /// Sysctls that are safe to raise, each with the baseline that applies if the config does not set it. The baseline is the Linux or
-    /// Talos default, or the lowest default if that depends on the machine. For open files, it is the value that a validator needs
+    /// The sysctls that are safe to raise, each with the value to assume if the config does not set it. That value is the Linux or Talos
+    /// default (the lowest one, if it depends on the machine). For the open file limit, it is the value that a validator needs
     /// (60-solana-sysctls.yaml).
     /// </summary>
     private static readonly Dictionary<string, string> s_limits = new(StringComparer.Ordinal)

@@ -23,7 +23,7 @@ internal static class UserVolumes
     /// <summary>Asks the operator to name the disk of a volume in the spec.</summary>
     public static ManualStep.EditSpec SetDisk(string node, string volume, string? serial = null) => new(node, $"disks.{volume}", serial);
 
-    /// <returns>Talos' phase and reason; null when the volume is mounted.</returns>
+    /// <returns>The volume's phase and error as Talos reports them; null if the volume is mounted.</returns>
     public static string? FindProblem(string name, IReadOnlyList<VolumeObservation> volumes) =>
         volumes.FirstOrDefault(volume => volume.Name == name) switch
         {

@@ -8,8 +8,8 @@ namespace Slipway.Core.Installers;
 internal static class ImageDifferences
 {
     /// <summary>
-    /// Lists how the system that a wiped machine kept from its previous role differs from the wanted image. Empty if the image has a
-    /// schematic.
+    /// Lists the extensions and kernel arguments that differ between the wanted image and the Talos installation left on a wiped machine's
+    /// disk. Empty if the wanted image has an image factory schematic.
     /// </summary>
     public static List<ConfigChange> RoleChanges(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot)
     {
@@ -55,7 +55,7 @@ internal static class ImageDifferences
             }
         }
 
-        // Without a recorded upgrade, only an extension distinguishes the archive from a stock image of the same version.
+        // Require evidence: either a recorded upgrade, or extensions that distinguish the archive from a stock image of the same version.
         if (LastUpgrade.Find(seen, local)?.Progress != UpgradeProgress.RunsNew && image.Extensions.Count == 0)
         {
             return false;
@@ -66,7 +66,7 @@ internal static class ImageDifferences
     }
 
     /// <summary>
-    /// True unless the recorded image is known to be built from other inputs than the wanted image. An archive's digest does not reveal its
+    /// True if the recorded image may have been built from the same inputs as the wanted image. An archive's digest does not reveal its
     /// inputs, so a digest counts as a match.
     /// </summary>
     /// <param name="recorded">An <see cref="UpgradeRecord.Image"/>.</param>

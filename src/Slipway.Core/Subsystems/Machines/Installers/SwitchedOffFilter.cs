@@ -33,7 +33,8 @@ internal static class SwitchedOffFilter
     }
 
     /// <summary>
-    /// Returns the image that the spec would select with the filter on, if the node has all its contents and may keep them; otherwise null.
+    /// Returns the image that the spec would select with the XDP filter on, for a node that may keep that image while xdp.mode is off.
+    /// Returns null if the node lacks any of the image's contents or must drop them.
     /// </summary>
     public static NodeImage? FindKeptImage(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {

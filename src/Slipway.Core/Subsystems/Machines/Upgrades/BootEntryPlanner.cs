@@ -27,7 +27,8 @@ internal static class BootEntryPlanner
             return null;
         }
 
-        // If an interrupted run has written an image, the pending upgrade either boots or discards it.
+        // An interrupted run may have written an image that has not booted yet. Leave the boot entry to the pending upgrade, which either
+        // boots or discards that image.
         var awaitsReboot = LastUpgrade.Find(seen, local)?.Progress == UpgradeProgress.AwaitsReboot;
         if (awaitsReboot && Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null))
         {

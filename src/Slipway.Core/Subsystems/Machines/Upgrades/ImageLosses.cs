@@ -118,7 +118,7 @@ internal static class ImageLosses
     public static IEnumerable<string> FindAddedArguments(BootObservation boot)
     {
         var words = boot.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
-        // Other platforms have their own default arguments, so only the platform itself counts as custom.
+        // Only the default arguments of the metal platform are known. On any other platform, count only the platform argument as custom.
         var added = boot.Platform is null or TalosPlatforms.Metal
             ? words.Except(s_defaults).Except(boot.FirmwareArguments).Where(word => !s_ofLoader.Contains(NameOf(word)))
             : [$"{Platform}={boot.Platform}"];
@@ -205,8 +205,8 @@ internal static class ImageLosses
     }
 
     /// <summary>
-    /// True if the argument may be removed without approval. That holds for an argument that a profile section generates, if the node is
-    /// not a validator node or its profile's cpus section determines the argument.
+    /// True if the kernel argument may be removed without approval. It must be an argument that node profiles generate. On a validator
+    /// node, it must also belong to the profile's cpus section, and that section must be set.
     /// </summary>
     private static bool FollowsLayout(NodeSpec node, string name) =>
         ProfileRules.FindSection(name) is { } section

@@ -13,7 +13,7 @@ namespace Slipway.Core.Upgrades;
 /// </summary>
 internal static class RollbackRules
 {
-    /// <summary>Creates the mark for an upgrade that would begin now.</summary>
+    /// <summary>Creates the <see cref="UpgradeMark"/> that records an upgrade starting now.</summary>
     public static UpgradeMark CreateMark(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
@@ -38,7 +38,7 @@ internal static class RollbackRules
     public static bool Repeats(this UpgradeMark next, LastUpgrade last) =>
         next.Image == last.Mark.Image && (next.Arguments is null || next.Arguments == last.Mark.Arguments);
 
-    /// <summary>Adds the upgrade's consequences for a rollback to the action.</summary>
+    /// <summary>Returns the planned upgrade with notes on how it affects the node's ability to roll back.</summary>
     public static PlannedAction Judge(PlannedAction upgrade, UpgradeMark next, LastUpgrade last, LocalObservation local)
     {
         var loss = FindLoss(next, last, local);
@@ -93,7 +93,7 @@ internal static class RollbackRules
             return null;
         }
 
-        // A wipe keeps both systems on the disk, unless it erased the whole disk.
+        // Allow the reinstall if a wipe has erased the whole system disk. Any other wipe leaves both Talos installations on it.
         var isRunning = last.Seen.Mode == NodeMode.Configured;
         if (!isRunning && !last.Seen.Disks.Any(disk => disk.IsSystemDisk))
         {

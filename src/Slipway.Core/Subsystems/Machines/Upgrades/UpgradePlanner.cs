@@ -40,8 +40,8 @@ public static class UpgradePlanner
             return null;
         }
 
-        // Only an upgrade can install an archive. In a new cluster, a node that is unreachable or installing cannot report its image, so
-        // the upgrade record decides whether it still needs the archive.
+        // A local installer archive can be installed only by an upgrade. A node of a new cluster cannot report its image while it is
+        // unreachable or installing, so use the upgrade record to decide whether it still needs the archive.
         var isInstalling =
             local.IsDayZero
             && seen is { Mode: NodeMode.Unreachable } or { Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true }
@@ -96,7 +96,9 @@ public static class UpgradePlanner
         return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, spec, node, seen, local, changes);
     }
 
-    /// <summary>True if the local file and the last upgrade's record do not show whether the node has received this archive.</summary>
+    /// <summary>
+    /// True if it is unknown whether the node has received this installer archive, based on the local file and the last upgrade record.
+    /// </summary>
     private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var record = local.FindUpgrade(node.Name, seen);
@@ -225,7 +227,8 @@ public static class UpgradePlanner
             changes.AddRange(SchematicChanges(image, boot));
         }
 
-        // The stock installer has no custom arguments. Without an upgrade, those of a factory image would stay forever.
+        // Report the kernel arguments of the running factory image as removed, because the stock installer has none. Only an upgrade can
+        // remove them.
         if (image.IsStock && boot.Schematic is { KernelArguments.Count: > 0 } other)
         {
             changes.AddRange(Differences("kernelArguments", other.KernelArguments, []));
@@ -266,8 +269,9 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Identifies a custom image by name, because a node reports only its content. The name comes from an earlier run's record or from the
-    /// node's config, which changes only after the upgrade. A name is ignored if its tag has another Talos version than the node runs.
+    /// Compares the running custom image with the wanted image by name. A node does not report the name, so it comes from an earlier run's
+    /// record or from the node's config, which changes only after the upgrade. A name is ignored if its tag does not match the node's Talos
+    /// version.
     /// </summary>
     /// <returns>The image that the node runs; null if that is the wanted image or unknown.</returns>
     private static string? FindOtherImageByName(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
@@ -300,8 +304,9 @@ public static class UpgradePlanner
         || (tagged.Major, tagged.Minor, tagged.Patch) == (talos.Major, talos.Minor, talos.Patch);
 
     /// <summary>
-    /// Returns the image that the node runs; null if that is this archive or unknown. The config names only the original installer, so only
-    /// an upgrade mark or record identifies the image. Without either, a node that shows no difference is not upgraded.
+    /// Returns the image that the node runs, if that is known to differ from this archive; otherwise null. Only the upgrade records
+    /// identify the image, because the config names only the original installer. Without a record, a node that shows no other difference is
+    /// not upgraded.
     /// </summary>
     private static string? FindOtherImageByDigest(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -315,8 +320,8 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Returns the image that the node runs or will boot, if its last upgrade record shows that the image was built from different inputs;
-    /// otherwise null. The node already has all contents of the wanted image, so unknown inputs cause no upgrade.
+    /// Returns the image that the node runs or will boot, if its last upgrade record shows that it was built from other inputs than the
+    /// wanted image; otherwise null. Unknown inputs cause no upgrade, because the node already has all contents of the wanted image.
     /// </summary>
     private static string? FindOtherImageByInputs(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {

@@ -108,7 +108,7 @@ internal static class UpgradeResult
         return lost.Count > 0 ? $"{node.Name} lacks {string.Join(", ", lost)}" : KernelArgumentCheck.Describe(spec, node, seen);
     }
 
-    /// <summary>Refuses to continue past a node on which the image has failed in an earlier run.</summary>
+    /// <summary>Refuses further upgrades if the image has failed on a node in an earlier run.</summary>
     /// <param name="next">The nodes that would be upgraded.</param>
     public static IEnumerable<ChangeRefusal> FindEarlierFailures(
         IReadOnlyList<NodeSpec> next,
@@ -137,8 +137,8 @@ internal static class UpgradeResult
         where next.Count > 0 && !observed.Local.IsDayZero
         let image = NodeImage.Select(desired.Spec, node).Name
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
-        // Check nodes with an upgrade record, and nodes with the same image as a pending upgrade, which a run may have upgraded without
-        // leaving a record.
+        // Check nodes that have an upgrade record. Also check nodes whose image matches a pending upgrade, because an earlier run may have
+        // upgraded them without leaving a record.
         where
             observed.Local.FindUpgrade(node.Name, seen) is not null
             || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)

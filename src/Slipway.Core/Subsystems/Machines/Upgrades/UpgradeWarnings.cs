@@ -73,8 +73,8 @@ internal static class UpgradeWarnings
     }
 
     /// <summary>
-    /// Warns about the additional traffic that the filter drops after an upgrade from a version that needs a stake table to one that does
-    /// not.
+    /// Warns that the XDP filter drops more traffic after an upgrade to version 0.7.0 or later, which no longer needs a stake table to drop
+    /// floods.
     /// </summary>
     private static IEnumerable<string> FindNewDrops(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope

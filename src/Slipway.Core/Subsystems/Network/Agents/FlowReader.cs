@@ -10,7 +10,7 @@ namespace Slipway.Core.Flows;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlowReader
 {
-    /// <summary>A flow takes about 2 KB, so a much longer line is not a flow.</summary>
+    /// <summary>The maximum length of a line. A flow takes about 2 KB, so a much longer line is not a flow.</summary>
     private const int LongestLine = 256 * 1024;
 
     private const int MaxNames = 8;

@@ -22,8 +22,8 @@ internal static class ProbeMarks
         live["metadata"]?["labels"]?[Label] is not null && Name(live)?.StartsWith(Prefix, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// True if the object has exceeded the maximum lifetime. The current time is the creation time of <paramref name="now"/>, so both times
-    /// come from the API server and clock skew does not matter.
+    /// True if the object has exceeded the maximum lifetime. The creation time of the just-created object <paramref name="now"/> serves as
+    /// the current time, so both times come from the API server and clock skew does not matter.
     /// </summary>
     public static bool IsOver(JsonObject live, JsonObject now) => CreatedAt(now) is { } present && IsOver(live, present);
 

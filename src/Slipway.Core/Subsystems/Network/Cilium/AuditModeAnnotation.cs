@@ -43,7 +43,10 @@ internal static class AuditModeAnnotation
         return values;
     }
 
-    /// <summary>Returns the values without the annotation, which is not part of a spec, and without an empty section.</summary>
+    /// <summary>
+    /// Returns a copy of the values without the annotation, which is not part of a spec. Also removes the annotations section if that
+    /// leaves it empty.
+    /// </summary>
     public static JsonObject Remove(JsonObject values)
     {
         var copy = values.DeepClone().AsObject();

@@ -201,14 +201,17 @@ public static class CiliumPlanner
     }
 
     /// <summary>
-    /// Returns the value changes that justify restarting the agents. Two values that earlier Slipway releases did not set are deferred
-    /// until the next such change: disabling trace events, and Hubble's DNS domain.
+    /// Returns the value changes that justify restarting the agents. Disabling trace events and setting Hubble's DNS domain are not enough
+    /// on their own: installations by earlier Slipway releases lack both values, and get them with the next other change.
     /// </summary>
     internal static IEnumerable<ConfigChange> FindValueChanges(JsonObject running, JsonObject wanted) =>
         Compare(HubbleDomain.AddIfMissing(running, wanted), wanted)
             .Where(change => change.Path != "bpf.events.trace" || !EventValues.StillTraces(running, wanted));
 
-    /// <summary>True if <c>cilium.values</c> sets a deferred value that the release does not have yet.</summary>
+    /// <summary>
+    /// True if <c>cilium.values</c> explicitly sets a value that <see cref="FindValueChanges"/> would defer, and the release does not have
+    /// it yet.
+    /// </summary>
     private static bool RequestsDeferredValue(ClusterSpec spec, JsonObject running)
     {
         var user = new ValueReader(UserValues.Read(spec.Cilium, "cilium.values", []).Values);

@@ -34,7 +34,8 @@ internal static partial class ForeignRelease
             agents?["metadata"]?[owner.IsAnnotation ? "annotations" : "labels"]?[owner.Mark!] is not null
             && (owner.Mark != Instance || recorded?.Manifest.Reveal().Contains(Instance, StringComparison.Ordinal) != true)
         );
-        // If the first install never completed, Slipway still has to repair it.
+        // The spec's cilium.owner applies only once Cilium is installed, so that Slipway can still repair a first install that never
+        // completed.
         var isInstalled = recorded is null ? agents is not null : FindDeployed(recorded) is not null;
         return marked ?? (named != CiliumOwner.Slipway && isInstalled ? new(named) : null);
     }

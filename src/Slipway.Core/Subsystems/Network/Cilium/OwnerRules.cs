@@ -46,7 +46,10 @@ internal static class OwnerRules
             wanted
         );
 
-    /// <summary>Plans Slipway's part of a change to policies.audit. The owner changes the helm value afterwards.</summary>
+    /// <summary>
+    /// Plans the step that precedes a change of policies.audit: testing enforcement, or stopping it. The tool that manages Cilium changes
+    /// the helm value afterwards.
+    /// </summary>
     public static IReadOnlyList<PlannedAction> PlanModeChange(DesiredState desired, ReleaseObservation live, ReleaseOwner owner)
     {
         var audit = CiliumPlanner.IsAudit(desired.CiliumValues);
@@ -70,7 +73,7 @@ internal static class OwnerRules
     }
 
     /// <summary>Describes how Cilium differs from the spec and who can fix that; null if nothing needs to change.</summary>
-    /// <param name="isPrepared">True if the run has just completed Slipway's part of an audit mode change.</param>
+    /// <param name="isPrepared">True if the run has just tested or stopped enforcement in preparation for an audit mode change.</param>
     public static string? FindProblem(DesiredState desired, ClusterObservation cluster, bool isPrepared = false)
     {
         if (cluster.Release is not { Owner: { } owner } live)

@@ -21,7 +21,8 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
     ];
 
     /// <summary>
-    /// The change to report if the release's Secrets were deleted. helm then adopts the live objects, whatever their settings are.
+    /// The change to report if Cilium runs but helm's release Secrets were deleted. helm would adopt the live objects, whose current
+    /// settings are unknown.
     /// </summary>
     private static readonly PodNetworkChange s_unrecorded = new(
         "configuration",

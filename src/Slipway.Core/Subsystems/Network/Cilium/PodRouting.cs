@@ -13,7 +13,8 @@ internal sealed record PodRouting
     public const int WireGuardPort = 51871;
     public const int KubeSpanPort = 51820;
 
-    // The bytes that Cilium subtracts from its MTU for pod routes (pkg/mtu/mtu.go). Older versions subtract 80 for WireGuard.
+    // The encapsulation overhead in bytes that Cilium subtracts from its MTU for pod routes (pkg/mtu/mtu.go). Older Cilium versions
+    // subtract 80 for WireGuard.
     private const int TunnelOverIpv4 = 50;
     private const int TunnelOverIpv6 = 70;
     private const int WireGuardOverhead = 95;
@@ -146,7 +147,8 @@ internal sealed record PodRouting
     /// <summary>The MTU between the nodes: <c>network.mtu</c>, or the smallest MTU of a node's link if that is lower.</summary>
     public static int NetworkMtu(ClusterSpec spec)
     {
-        // Tunnel packets are sent to node addresses, so they pass through KubeSpan. An imported release keeps its current MTU.
+        // KubeSpan's MTU applies if Cilium uses a tunnel, because tunnel packets go to node addresses and so pass through KubeSpan. An
+        // imported release is exempt and keeps its current MTU.
         var entersKubeSpan = spec.Network.Tunnel != TunnelProtocol.None && spec.Cilium.Defaults == CiliumDefaults.Slipway;
         return spec
             .Nodes.Select(spec.NetworkOf)

@@ -9,7 +9,8 @@ internal sealed record UserValues(JsonObject Values, IReadOnlyDictionary<string,
     /// <param name="file">The file name to report in findings.</param>
     public static UserValues Read(CiliumSpec cilium, string file, ICollection<Diagnostic> findings)
     {
-        // Without PlacedValues, positions are relative to ValuesOverrideLine, the line on which the text starts.
+        // PlacedValues keeps the positions of the spec file. Positions in ValuesOverride must be offset by the line on which that text
+        // starts.
         var (values, places) = cilium.PlacedValues is { } placed
             ? YamlValues.Read(file, placed, 0, findings)
             : YamlValues.Read(file, cilium.ValuesOverride ?? "", Math.Max(cilium.ValuesOverrideLine - 1, 0), findings);

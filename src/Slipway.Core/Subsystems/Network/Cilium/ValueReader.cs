@@ -42,7 +42,10 @@ internal sealed class ValueReader(JsonObject values)
             _ => otherwise,
         };
 
-    /// <summary>The address family that the host firewall drops because it is disabled for pods; null if there is no such family.</summary>
+    /// <summary>
+    /// The IP family that is disabled in Cilium, whose packets the host firewall therefore drops. Null if the host firewall is off or both
+    /// families are enabled.
+    /// </summary>
     public AddressFamily? DroppedFamily =>
         (Flag("hostFirewall/enabled"), Flag("ipv4/enabled", true), Flag("ipv6/enabled")) switch
         {

@@ -19,7 +19,8 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
         {
             if (!latest.Cluster.ApiReady)
             {
-                // A kubeconfig shows that a previous run has already checked the chart.
+                // The release cannot be read without the Kubernetes API. Skip the chart if a kubeconfig exists, because the run that wrote
+                // it has already checked the chart.
                 return !latest.Local.HasKubeconfig;
             }
 

@@ -8,7 +8,7 @@ namespace Slipway.Core.Filter;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterJudge
 {
-    /// <summary>A status is stale after this many write intervals.</summary>
+    /// <summary>The number of write intervals without an update after which a status is stale.</summary>
     private const int MaxMissedWrites = 3;
 
     /// <summary>
@@ -160,7 +160,8 @@ public static class FilterJudge
         {
             { Mode: not FilterMode.Off } => DescribeMode(status, FilterMode.Off),
             _ when status.Interfaces?.FirstOrDefault(link => link.Attach != "none") is { } link => $"the filter is attached to {link.Name}",
-            // An agent also reports mode off if the kernel rejected the change and the previous filter is still running.
+            // Check for kernel errors too: an agent reports mode off even if the kernel rejected the change and the previous filter still
+            // runs.
             _ => status.FindKernelProblem(),
         };
 

@@ -99,9 +99,9 @@ public static partial class FilterSettings
     internal static Sensitive Remove(Sensitive config) => Replace(config, []);
 
     /// <summary>
-    /// Adjusts the filter settings in the desired config for a node. Settings are switched off instead of removed, because agents up to
-    /// 0.3.1 keep using their last settings when the file disappears. For the same reason, an agent that drops packets without a settings
-    /// file gets the settings for mode off. An agent in observe mode that cannot run the desired mode stays in observe mode until its
+    /// Returns the desired config with its filter settings adapted to the node's agent. Agents up to 0.3.1 keep using their last settings
+    /// when the file disappears, so the settings are set to mode off instead of being removed. An agent that drops packets without a
+    /// settings file also gets mode off. An agent in observe mode that cannot run the desired mode stays in observe mode until its
     /// extension is upgraded.
     /// </summary>
     /// <param name="upgrade">The extension version that this run installs; null if it installs none or the version is unknown.</param>
@@ -123,7 +123,8 @@ public static partial class FilterSettings
     }
 
     /// <summary>
-    /// Returns the start or restart that the node's agent needs to load the settings of this config; null if it needs neither.
+    /// Returns <see cref="Start"/> or <see cref="Restart"/> if the node's agent needs that step to load this config's settings; otherwise
+    /// null.
     /// </summary>
     internal static string? FindStart(Sensitive config, NodeObservation seen) =>
         seen switch

@@ -79,7 +79,10 @@ public sealed record FilterStatus
     internal string? FindAffinityProblem() =>
         Problems?.FirstOrDefault(problem => problem?.StartsWith("affinity:", StringComparison.Ordinal) == true);
 
-    /// <summary>Returns a problem that may have left a filter attached. Ignores a busy metrics port and a full disk.</summary>
+    /// <summary>
+    /// Returns a reported problem that may have left a filter attached. Ignores errors about the metrics endpoint and about saving the
+    /// configuration, which do not affect the kernel.
+    /// </summary>
     internal string? FindKernelProblem() =>
         Problems?.FirstOrDefault(problem =>
             problem?.StartsWith("metrics:", StringComparison.Ordinal) == false

@@ -11,7 +11,7 @@ internal static class FilterWarnings
 
     public static IEnumerable<string> Find(DesiredState desired, ObservedState observed) => Find(desired, observed, upgrades: true);
 
-    /// <summary>Finds the warnings of a run that sends only the filter's settings, so each node keeps its extension.</summary>
+    /// <summary>Returns the warnings for a run that changes only the filter's settings and does not upgrade the filter extension.</summary>
     public static IEnumerable<string> FindWithoutUpgrade(DesiredState desired, ObservedState observed) =>
         Find(desired, observed, upgrades: false);
 
@@ -65,7 +65,7 @@ internal static class FilterWarnings
         var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
         if (!mode.MayDrop())
         {
-            // 'slipway xdp mode' depends on the extension version that the node currently runs.
+            // Check the running extension version too, because the suggested 'slipway xdp mode' does not upgrade the extension.
             var isOld = needsStakeTable || FilterProtection.NeedsStakeTable(seen?.FilterVersion);
             var upgrade = isOld && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
             var state = mode == FilterMode.Off ? "is off" : "only observes";

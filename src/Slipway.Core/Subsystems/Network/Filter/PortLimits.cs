@@ -21,7 +21,9 @@ internal sealed record SourceLimit(string? Role, string? Group, int? SourceRate,
 
     public int? TotalBurst { get; init; }
 
-    /// <summary>True if a sender may exceed its own rate limit as long as half of the total burst remains.</summary>
+    /// <summary>
+    /// True if a sender may exceed its per-sender rate limit while the shared rate limit has at least half of its burst left.
+    /// </summary>
     public bool IsSourceSoft { get; init; }
 
     /// <summary>The highest rate and burst that a single sender can get.</summary>

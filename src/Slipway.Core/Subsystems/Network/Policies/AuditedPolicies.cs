@@ -19,7 +19,8 @@ internal static class AuditedPolicies
             : desired;
 
     /// <summary>
-    /// Keeps all DNS names allowed if 'slipway policy audit' is in effect, because a rollback does not undo that command.
+    /// Returns the policies to restore in a rollback. All DNS names stay allowed if 'slipway policy audit' is in effect, because a rollback
+    /// does not undo that command.
     /// </summary>
     public static IReadOnlyList<Manifest> KeepSwitch(IReadOnlyList<Manifest> policies, ClusterObservation seen) =>
         seen.SwitchedToAudit.Count > 0 ? [.. policies.Select(AllowAllNames)] : policies;

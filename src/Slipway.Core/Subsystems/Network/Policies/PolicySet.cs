@@ -132,7 +132,7 @@ public static class PolicySet
             findings.Add(Finding(Severity.Warning, file, "policies.hostFirewall", risk, "IPv4 addresses alone, or hostFirewall: false"));
         }
 
-        // Do not warn about the default range in audit mode: it drops nothing, and the user did not set it.
+        // Do not warn about the default gossip port range in audit mode: no packets are dropped, and the user did not choose the range.
         var rules = !spec.Policies.Audit || spec.Policies.Gossip != new PolicySpec().Gossip;
         if (rules && spec.Policies.Gossip.Count < PolicySpec.MinGossipPorts)
         {

@@ -37,8 +37,8 @@ public static class TalosFirewall
             : null;
 
     /// <summary>
-    /// True if the node needs the firewall until Cilium starts. Control planes are excluded, because load balancers must reach them and the
-    /// spec does not list those.
+    /// True for a validator worker with enforced policies, which is unprotected from boot until Cilium starts. Control planes are excluded,
+    /// because load balancers must reach them and the spec does not list the load balancers' addresses.
     /// </summary>
     private static bool HasGap(ClusterSpec spec, NodeSpec node) =>
         spec.Policies is { Enabled: true, Audit: false } && node.Role == NodeRole.Worker && ValidatorNodes.Contains(node);

@@ -37,7 +37,8 @@ internal sealed class BootstrapPhase(
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        // Every control plane must respond: an unreachable one may be a member, and concurrent runs must choose the same node.
+        // Every control plane must respond, because an unreachable one may be an etcd member. This also ensures that concurrent runs choose
+        // the same bootstrap node.
         await connector.ReachAsync(desired.ActiveControlPlanes, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) is null)

@@ -16,7 +16,7 @@ internal sealed class KubeletUpgradeWaiter(
     public static KubeletUpgradeWaiter For(RunContext run) =>
         new(KubernetesFacts.For(run), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <returns>The node before its kubelet is replaced; null before etcd is bootstrapped.</returns>
+    /// <returns>The Kubernetes Node as it is before the kubelet upgrade; null if etcd is not bootstrapped yet.</returns>
     public async Task<KubernetesNode?> ObserveAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)

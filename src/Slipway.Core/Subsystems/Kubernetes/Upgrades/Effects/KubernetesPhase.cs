@@ -29,8 +29,8 @@ internal sealed class KubernetesPhase(
 ) : Phase
 {
     /// <summary>
-    /// True if this upgrade changes the minor version, in which case the components' flags are updated too. It is set before the first
-    /// change, because comparing images no longer reveals a minor upgrade once they have been replaced.
+    /// True if this upgrade changes the minor version, so the components' flags must be updated too. It is computed before any image is
+    /// replaced, because afterwards the images no longer show the version change.
     /// </summary>
     private bool _correctsFlags;
 

@@ -44,8 +44,8 @@ internal sealed class ControlPlanesPhase(
     }
 
     /// <summary>
-    /// Records that all machines were blank. Once the first has a config, only this record distinguishes a new cluster from one that lost
-    /// its etcd data.
+    /// Records in the state directory that no machine had a config. Once a machine is configured, only this record distinguishes a new
+    /// cluster from a cluster that lost its etcd data.
     /// </summary>
     private void NoteBlank()
     {

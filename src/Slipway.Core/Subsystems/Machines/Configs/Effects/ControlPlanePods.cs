@@ -14,7 +14,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 {
     private const int MaxLogLength = 400;
 
-    /// <summary>Pod definitions older than this are assumed to have reached the kubelet, even with clock skew.</summary>
+    /// <summary>The age after which a static pod definition is assumed to have reached the kubelet, even with clock skew.</summary>
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(5);
 
     /// <summary>The time that an API server may need to start serving.</summary>

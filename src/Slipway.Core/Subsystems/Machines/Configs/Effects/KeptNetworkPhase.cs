@@ -4,7 +4,10 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>Deletes the <see cref="KeptNetwork"/> of nodes that have their config again.</summary>
+/// <summary>
+/// Deletes the network settings that were saved in Talos' META partition before a wipe (<see cref="KeptNetwork"/>), once the node has a
+/// config again.
+/// </summary>
 internal sealed class KeptNetworkPhase(
     Rollout rollout,
     NodeShutdownRequest request,

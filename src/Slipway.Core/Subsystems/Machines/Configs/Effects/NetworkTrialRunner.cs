@@ -123,7 +123,8 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             await backoff.WaitAsync(cancellationToken);
             if (!started.IsWithin(trial.Length))
             {
-                // Report unreachability first: a node that responds again only at the very end has already reverted the settings.
+                // Prefer to report that the node was unreachable. If it responded only at the end of the trial, it had probably reverted
+                // the settings by then.
                 return silence ?? answer ?? "a response, but too late to know whether the new settings are active";
             }
 
@@ -144,7 +145,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
     private static bool IsActive(NodeObservation seen, Sensitive config) =>
         (seen.ActiveConfig ?? seen.Config) is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
 
-    /// <summary>Describes a new setting that a reachable node has not applied yet; null if it has applied all.</summary>
+    /// <summary>Describes a link that does not have its new MTU yet; null if there is no such link.</summary>
     private string? Shortfall(NodeSpec node, NodeObservation seen)
     {
         var wanted = NodeIntentReader.Read(desired.Configs[node.Name].Reveal()).Links;

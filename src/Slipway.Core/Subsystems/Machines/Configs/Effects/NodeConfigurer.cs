@@ -52,7 +52,9 @@ internal sealed class NodeConfigurer(
             run.Options
         );
 
-    /// <summary>True for a network change, which is applied to one node first so that a mistake cuts off only that node.</summary>
+    /// <summary>
+    /// True if this node must be changed before the others. That applies to a network change, so that a mistake cuts off only one node.
+    /// </summary>
     public bool GoesAhead(NodeSpec node, PlannedAction action) => action.Trial is not null;
 
     public async Task<NodeChange?> BeginAsync(
@@ -66,7 +68,7 @@ internal sealed class NodeConfigurer(
         Record(node, before, wanted);
         if (action.Kind == ActionKind.Execute)
         {
-            // The node already has its config, and only the filter's agent has yet to apply it.
+            // The node already has its config. Only the XDP filter's agent still has to load its settings.
             return new NodeChange { Act = token => filter.AwaitAsync(node, before, wanted, token), Expected = Running };
         }
 
@@ -150,7 +152,8 @@ internal sealed class NodeConfigurer(
 
     private async Task AwaitFilterAsync(ConfigUpdate update, CancellationToken cancellationToken)
     {
-        // After a reboot the filter agent starts with its new file, and its failure must not keep a validator's node cordoned.
+        // Wait for the XDP filter's agent only after a live change. After a reboot the agent starts with its new settings anyway, and an
+        // agent failure must not keep a validator's node cordoned.
         if (update.Action.Cost != ActionCost.Live)
         {
             return;
@@ -169,9 +172,9 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        // Require readiness only if the node was ready in a bootstrapped cluster. Before the bootstrap, a node reports ready only while it
-        // installs. If the node has control plane pods, check the pods instead: with a setting that they reject, the node would never
-        // become ready.
+        // Wait for Ready only if the node was ready before and etcd is bootstrapped. Before the bootstrap, a node reports ready only while
+        // it installs. On a node with control plane pods, check those pods instead, because an invalid pod setting would keep the node from
+        // ever becoming ready.
         var wasReady =
             podsBefore.Count == 0
             && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }
@@ -186,7 +189,10 @@ internal sealed class NodeConfigurer(
         await pods.AwaitNewSettingsAsync(node, podsBefore, changed: [], cancellationToken);
     }
 
-    /// <summary>Tests the new network settings, and confirms them first if the rest of the config needs a reboot.</summary>
+    /// <summary>
+    /// Tests the new network settings in Talos' try mode. If the rest of the config needs a reboot, the network settings are tested and
+    /// made permanent on their own first.
+    /// </summary>
     private async Task ChangeNetworkAsync(
         NodeSpec node,
         NodeObservation before,
@@ -229,7 +235,7 @@ internal sealed class NodeConfigurer(
             return;
         }
 
-        // After the install, only this record shows that the node still needs its upgrade.
+        // Record that the node still needs an upgrade to its image, because nothing else shows that after the install.
         var image = NodeImage.Select(desired.Spec, node);
         if (image.Archive is not null)
         {

@@ -108,7 +108,10 @@ internal sealed record ConfigCredentials
         return fields.Where(field => !string.IsNullOrEmpty(field.Value)).ToDictionary(field => field.Path, field => field.Value!);
     }
 
-    /// <summary>Lists the etcd encryption keys. Keys in v1alpha1 get the names that Talos gives them (k8stemplates/apiserver.go).</summary>
+    /// <summary>
+    /// Lists the etcd encryption keys. The v1alpha1 format stores keys without names, so this uses the names that Talos assigns
+    /// (k8stemplates/apiserver.go).
+    /// </summary>
     private static IEnumerable<string> Keys(BaseConfig config)
     {
         foreach (

@@ -171,8 +171,8 @@ internal static class FirewallRuleBuilder
             );
 
     /// <summary>
-    /// Builds ingress entries that allow every source except the ranges that Cilium's policies deny. An entry can have only one exception,
-    /// and an exception applies to the whole rule, so each denied range gets an entry.
+    /// Builds ingress entries that allow every source except the ranges that Cilium's policies deny. Each denied range gets its own entry,
+    /// because an entry can have only one exception. Talos applies every exception to the whole rule.
     /// </summary>
     private static YamlSequenceNode Everybody(ClusterSpec spec)
     {

@@ -5,7 +5,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>The conditions and variables of talos-patches that belong to one interface of a node.</summary>
+/// <summary>
+/// Provides the <c>when</c> conditions and <c>${…}</c> variables for one network interface, as used by the files in talos-patches.
+/// </summary>
 internal static class LinkVariables
 {
     /// <param name="link">Null if the spec sets no interface.</param>
@@ -21,7 +23,9 @@ internal static class LinkVariables
             ("vlan", link?.Vlan is { } vlan ? Addressing(vlan) : "none"),
         ];
 
-    /// <summary>Returns the condition <c>vip</c>: whether the virtual IP is configured on this link, on its VLAN, or on neither.</summary>
+    /// <summary>
+    /// Returns the value of the patch condition <c>vip</c>, which says whether the virtual IP is on this link, on its VLAN, or on neither.
+    /// </summary>
     public static string VirtualIp(RenderRequest request, InterfaceSpec? link)
     {
         if (DeclaredNetwork.VirtualIpPlace(request.Node, request.Spec.Network) is not { } place)

@@ -4,7 +4,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>One node's settings from cluster.yaml, as patches in the style of its base config.</summary>
+/// <summary>
+/// Converts one node's settings in cluster.yaml to config patches, in the same format (legacy or multi-document) as its base config.
+/// </summary>
 internal static class NodePatches
 {
     private const string Legacy = ConfigDocument.LegacyKind;

@@ -57,7 +57,9 @@ internal static class PatchVariables
         return values;
     }
 
-    /// <summary>The items that a variant with <c>each</c> iterates over, with the values that belong to each.</summary>
+    /// <summary>
+    /// Returns the variables for each item of a list, such as the node's NICs. A patch variant with <c>each</c> is applied once per item.
+    /// </summary>
     public static IEnumerable<IEnumerable<(string Name, YamlNode Value)>> Each(string list, NodeSpec node, InterfaceSpec? link) =>
         link switch
         {
@@ -75,7 +77,7 @@ internal static class PatchVariables
             ("volume-filesystem", YamlBuilder.Text(disk.Filesystem)),
         ];
 
-    /// <summary>Variables from a node's profile: CPUs, NIC, /sys, the XDP agent.</summary>
+    /// <summary>Adds the variables that come from the node's profile: CPUs, NIC, sysfs settings and the XDP agent.</summary>
     private static void AddLayout(Dictionary<string, YamlNode> values, RenderRequest request)
     {
         var profile = request.Node.Layout;

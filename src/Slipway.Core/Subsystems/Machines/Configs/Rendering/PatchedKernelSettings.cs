@@ -13,8 +13,8 @@ internal static class PatchedKernelSettings
     [("SysctlConfig", "machine.sysctls"), ("SysfsConfig", "machine.sysfs")];
 
     /// <summary>
-    /// Copies each patched value to every other setting for the same kernel file that could override it, unless a patch also wrote that
-    /// setting.
+    /// Copies each value from a user's patch to the other settings that control the same kernel parameter and could override it. Settings
+    /// that a patch also wrote are left unchanged.
     /// </summary>
     public static void Enforce(List<ConfigDocument> config, SourceMap sources)
     {

@@ -147,7 +147,7 @@ internal static class KernelMinimums
 
         foreach (var (key, value) in parameters.Children.ToList())
         {
-            // Talos merges both places, and the document takes precedence.
+            // Look in SysctlConfig first, because Talos lets that document override machine.sysctls.
             var existing = Find(config.Find("SysctlConfig", "params"), key)
                 ?? Find(config.Find(ConfigDocument.LegacyKind, "machine.sysctls"), key);
             if (existing is null)

@@ -57,7 +57,7 @@ internal static class AccelerationRules
             LinkKind.WireGuard => "a WireGuard link",
             LinkKind.Inner => "a virtual link",
             LinkKind.Bond when FindBondSettingWithoutXdp(link) is { } setting => $"a bond with {setting}",
-            // The checks of Cilium's values already report an oversized network.mtu.
+            // Report only an MTU above network.mtu, because the validation of Cilium's values already reports an oversized network.mtu.
             _ when xdp.Program == XdpProgram.WithoutFragments
                     && link.Mtu > Math.Max(NicDriver.LargestMtuWithoutFragments, spec.Network.Mtu) =>
                 $"whose MTU {link.Mtu} needs Cilium 1.19",

@@ -55,7 +55,8 @@ internal static class AddressRules
         }
 
         var addresses = network.Links.Where(link => link.HasCable).SelectMany(link => link.Addresses).ToList();
-        // A DNS name, or the loopback address of a simulated node, never appears on a link of the config.
+        // The config passes if a link has the node's address. Any address is accepted for a node that is reached by DNS name, or by
+        // loopback in a simulation, because those never appear on a link.
         if (addresses.Exists(other => own is null || IPAddress.IsLoopback(own) || other.Address.Equals(own)))
         {
             return;
@@ -104,7 +105,7 @@ internal static class AddressRules
             )
             : null;
 
-        // An explicit "dhcp: false" is deliberate.
+        // Do not report an interface with an explicit "dhcp: false", because the user disabled DHCP on purpose.
         bool LacksAddress(YamlMappingNode item) =>
             item.Find("dhcp").IsNil()
             && network.Links.FirstOrDefault(link => ReferenceEquals(link.Place, item)) is { HasCable: true, Addresses.Count: 0 } bare
@@ -179,7 +180,8 @@ internal static class AddressRules
         {
             var network = NodeNetworkReader.Read(config.Documents, request.Node.Address);
             var isBound = network.Settings.KubeletSubnets.Count > 0 && (!config.IsControlPlane || network.Settings.EtcdSubnets.Count > 0);
-            // If the lowest address is inside the VPN's range, the operator has chosen the VPN on purpose.
+            // Do not warn if the node's lowest address sorts before the VPN's range, or is inside it. In the second case the operator has
+            // chosen the VPN on purpose.
             var comesFirst =
                 range is not null
                 && network.Filter(["0.0.0.0/0"]) is [var lowest, ..]

@@ -88,7 +88,7 @@ internal static class CiliumDeviceRules
             return true;
         }
 
-        // DHCP may provide the default route, unless a link already has one or a Cilium device may get one.
+        // Assume that this link gets the default route by DHCP, unless a link has a static default route or a Cilium device uses DHCP too.
         return link.Dhcp4 && !network.Links.Any(other => HasDefaultRoute(other) || IsDeviceWithDhcp(other));
 
         bool IsDeviceWithDhcp(NetworkLink other) => other.Dhcp4 && (other.IsSelected || CiliumDevices.Selects(devices, other.Name));

@@ -93,8 +93,8 @@ internal static class FinalConfigCheck
     }
 
     /// <summary>
-    /// True if a finding of Talos' validation is only a consequence of an error that is already reported. Such a finding would suggest
-    /// another syntax for a setting that the spec forbids anyway, or blame a generated value that a patch contradicts.
+    /// True if a finding of Talos' validation only follows from an error that is already reported, and would mislead the user. For example,
+    /// it may suggest another syntax for a setting that the spec forbids anyway, or blame a generated value that a patch contradicts.
     /// </summary>
     private static bool IsBehind(Diagnostic finding, Diagnostic mistake)
     {

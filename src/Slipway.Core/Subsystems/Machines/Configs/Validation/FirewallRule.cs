@@ -21,8 +21,8 @@ internal static class FirewallRule
     private const int MaxSubnetsInHint = 8;
 
     /// <summary>
-    /// The overlap with the ephemeral ports from which a rule causes a warning. A rule that covers fewer of them, such as the rule for the
-    /// Talos API, rarely drops a reply.
+    /// A rule causes a warning if it covers at least this many ephemeral ports. A rule that covers fewer, such as the rule for the Talos
+    /// API, rarely drops a reply.
     /// </summary>
     private const int MinEphemeralOverlap = 100;
 
@@ -109,8 +109,8 @@ internal static class FirewallRule
             return Ports(need).All(port => source.Peers.All(peer => peer.Any(range => CanReach(range, port))));
         }
 
-        // A public port: the operator chooses the allowed clients. If this Talos version also filters replies, UDP must be allowed from
-        // anywhere.
+        // For a public port, any allowed source is enough, because the operator chooses the clients. If this Talos version also filters
+        // replies, UDP must be allowed from anywhere.
         var needsAnySource = firewall.DropsReplies && need.Protocol == FirewallNeeds.Udp;
         return Ports(need).All(port => firewall.Chain.Admits(need.Protocol, port, AdmitsClients));
 

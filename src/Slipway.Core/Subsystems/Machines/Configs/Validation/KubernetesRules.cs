@@ -10,7 +10,7 @@ namespace Slipway.Core.Configs.Final;
 /// <summary>Checks the settings of the kubelet, the control plane components and the Node object.</summary>
 internal static partial class KubernetesRules
 {
-    /// <summary>etcd has no config document of its own, so its empty kind matches no document.</summary>
+    /// <summary>Describes etcd as a component. Its document kind is empty, because etcd is configured only in v1alpha1.</summary>
     private static readonly KubernetesPart s_etcd = new("etcd", "", "cluster.etcd");
 
     /// <summary>The component flags that every known Talos version denies in extraArgs.</summary>
@@ -220,7 +220,7 @@ internal static partial class KubernetesRules
         var (value, path) = flag.Value is not null
             ? flag
             : config.Setting("KubeletConfig", "config.serverTLSBootstrap", "machine.kubelet.extraConfig.serverTLSBootstrap");
-        // The spellings of Go's strconv.ParseBool.
+        // Accept the same spellings of "true" as Go's strconv.ParseBool.
         var isOn = (value.Text() ?? value.Texts().LastOrDefault())?.ToLowerInvariant() is "true" or "t" or "1";
         if (isOn && !request.ControlPlaneFiles.Any(file => Approver().IsMatch(file.Text)))
         {

@@ -81,7 +81,7 @@ internal static class NodeIpRule
             intended.Add(nodeAddress);
         }
 
-        // If the operator chose a subnet for one service, the other service may use the same address.
+        // Addresses in a subnet that the operator chose for either the kubelet or etcd count as intended for both.
         intended.AddRange(network.Filter(network.Settings.KubeletSubnets));
         intended.AddRange(network.Filter(network.Settings.EtcdSubnets));
         foreach (var family in network.Settings.ServiceCidrs.Select(NetworkSettings.WholeFamily))

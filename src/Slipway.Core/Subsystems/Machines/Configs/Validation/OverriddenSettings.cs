@@ -41,7 +41,7 @@ internal static class OverriddenSettings
             }
         }
 
-        // Here both the legacy setting and the overriding document come from the user.
+        // Check kernel settings for which the user wrote both the legacy field and the document that overrides it.
         foreach (var (kind, old) in PatchedKernelSettings.Forms)
         {
             if (config.Find(old) is YamlMappingNode settings && config.Documents.FirstOrDefault(one => one.Kind == kind) is { } document)
@@ -50,7 +50,8 @@ internal static class OverriddenSettings
             }
         }
 
-        // Talos rejects only cluster.ca next to this document, and ignores cluster.acceptedCAs (container.go, K8sAPIServerCAConfig).
+        // Next to a KubeAPIServerCAConfig document, Talos rejects cluster.ca but silently ignores cluster.acceptedCAs (container.go,
+        // K8sAPIServerCAConfig).
         if (
             config.Find("cluster.acceptedCAs") is YamlSequenceNode { Children.Count: > 0 } accepted
             && config.Documents.FirstOrDefault(document => document.Kind == "KubeAPIServerCAConfig") is { } ca

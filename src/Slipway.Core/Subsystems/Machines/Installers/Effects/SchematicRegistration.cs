@@ -15,7 +15,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
     /// <exception cref="SlipwayException">Preflight: the factory refuses a schematic.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Simulated machines have their own image factory.
+        // Do not contact the public image factory for simulated machines, which have their own factory.
         var isRehearsal = desired.Spec.Endpoint.IsLoopback && latest.Nodes.Values.Any(seen => seen.IsRehearsed);
         if (factory is null || (isRehearsal && desired.Spec.ImageFactory == PublicFactory))
         {
@@ -41,12 +41,14 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
             return false;
         }
 
-        // With an archive, only a blank machine pulls the factory's image.
+        // If the node's image is a local archive, the factory's image is pulled only for the first install of a blank machine.
         var boot = latest.Nodes.GetValueOrDefault(node)?.Boot;
         return image.Archive is null ? boot?.SchematicId != schematic.Id : boot is null;
     }
 
-    /// <summary>Does nothing. The factory stores every schematic, so none is sent before the approval.</summary>
+    /// <summary>
+    /// Does nothing. The factory stores every schematic that it receives, so Slipway sends none before the plan is approved.
+    /// </summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => Task.CompletedTask;
 
     private async Task RegisterAsync(Schematic schematic, string node, CancellationToken cancellationToken)

@@ -85,7 +85,7 @@ internal sealed class BootEntryPhase(
         await request.StepAsync(node, before, Step, () => talos.RollbackAsync(CancellationToken.None), cancellationToken);
     }
 
-    /// <summary>Updates the upgrade mark, so that an image that the node never tried to boot does not count as failed.</summary>
+    /// <summary>Records that a written image was abandoned before it ever booted, so that the image does not count as failed.</summary>
     private Task RecordAsync(NodeSpec node, LastUpgrade? last, NodeObservation seen, CancellationToken cancellationToken) =>
         last is { Progress: UpgradeProgress.AwaitsReboot }
             ? marks.UpdateAsync(node, last.Mark with { IsLeft = true, IsWritten = false }, seen, cancellationToken)

@@ -215,7 +215,8 @@ internal sealed partial class NodeUpgrader(
         await RequestAsync(upgrade, () => RebootAsync(upgrade.Node), cancellationToken);
         if (upgrade.Running.BootId != upgrade.Before.BootId)
         {
-            // Wait for the new boot here, or the rollout would mistake the earlier reboot for the boot of the new system.
+            // The node has already rebooted once during this upgrade. Wait for the second boot here, or the rollout would mistake the first
+            // for the boot of the new image.
             await AwaitBootAsync(upgrade.Node, upgrade.Running, cancellationToken);
         }
     }
@@ -243,7 +244,7 @@ internal sealed partial class NodeUpgrader(
                     LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
                 };
 
-        // Save the upgrade mark before the check, which needs it: a node does not report which custom image it runs.
+        // Save the UpgradeMark first, because the check needs it: a node does not report which custom image it runs.
         marks.Note(mark, seen);
         try
         {
@@ -406,7 +407,9 @@ internal sealed partial class NodeUpgrader(
         /// <summary>Set once the new system has booted with all its extensions and kernel arguments.</summary>
         public (UpgradeMark Mark, NodeObservation Seen)? Booted { get; set; }
 
-        /// <summary>True if the installer has finished, or runs in a call that does not report its completion.</summary>
+        /// <summary>
+        /// True if the new image may be on disk: the installer has finished, or was started by a call that does not report completion.
+        /// </summary>
         public bool MayBeWritten { get; set; }
 
         /// <summary>True if the node is booting the new image or already runs it.</summary>

@@ -10,8 +10,8 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
     private readonly Lock _gate = new();
 
     /// <summary>
-    /// True once the Kubernetes API has been seen ready; only then do calls wait for it. A new cluster has no API, and an upgrade may be
-    /// the fix for a broken one.
+    /// True once the Kubernetes API has been seen ready. Until then, calls do not wait for the API: a new cluster has none, and the upgrade
+    /// may be the fix for a broken API.
     /// </summary>
     private bool _hasApi;
 
@@ -24,7 +24,9 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         return LastUpgrade.Find(seen, latest.Local);
     }
 
-    /// <summary>Writes the mark before the installer is called. If this fails, the installer must not be called.</summary>
+    /// <summary>
+    /// Saves the <see cref="UpgradeMark"/> before the installer is called. If this fails, the installer must not be called.
+    /// </summary>
     public async Task MarkAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
     {
         mark = Number(mark, seen);
@@ -40,8 +42,8 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
     }
 
     /// <summary>
-    /// Adds the installer's result to the mark. Updating the Node is best effort, because other runs can find the result by rebooting or
-    /// observing the node.
+    /// Adds the installer's result to the <see cref="UpgradeMark"/>. Updating the Node object is best effort, because other runs can find
+    /// the result by rebooting or observing the node.
     /// </summary>
     public async Task UpdateAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
     {
@@ -57,7 +59,10 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
-    /// <summary>Copies the node's mark to the state directory, before a wipe or an etcd restore deletes it from the Node.</summary>
+    /// <summary>
+    /// Copies the node's <see cref="UpgradeMark"/> to the state directory, before a wipe or an etcd restore deletes it from the Node
+    /// object.
+    /// </summary>
     public void Keep(NodeSpec node)
     {
         if (LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last)
@@ -66,7 +71,10 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
-    /// <summary>Like <see cref="Keep"/>, with the marks that the Nodes have now. Does not wait for the Kubernetes API.</summary>
+    /// <summary>
+    /// Reads each node's current <see cref="UpgradeMark"/> from Kubernetes and copies it to the state directory. Does not wait for the
+    /// Kubernetes API.
+    /// </summary>
     public async Task KeepAllAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await api.ObserveAsync(cancellationToken);
@@ -77,8 +85,8 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
     }
 
     /// <summary>
-    /// Writes the state directory's mark back to a Node that an etcd restore has reverted, so that runs from other state directories see
-    /// it.
+    /// Copies the <see cref="UpgradeMark"/> from the state directory back to the Node object after an etcd restore, so that runs from other
+    /// state directories see it.
     /// </summary>
     public Task PublishAsync(NodeSpec node, CancellationToken cancellationToken) =>
         LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last
@@ -87,7 +95,7 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
             ? UpdateAsync(node, last.Mark, last.Seen, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Writes the mark only to the state directory.</summary>
+    /// <summary>Writes the <see cref="UpgradeMark"/> to the state directory, without updating the Node object.</summary>
     public void Note(UpgradeMark mark, NodeObservation seen)
     {
         if (mark.Revision == 0)

@@ -35,7 +35,8 @@ internal sealed class AgentPods(IPods kubernetes, IFacts latest)
 
         ClusterPod? FindPod(NodeSpec node)
         {
-            // The Kubernetes Node with this node's address may belong to another node of the spec that has taken over the address.
+            // The Kubernetes Node that matches by address may belong to another node of the spec, if the address was reassigned. Look up
+            // the pod by node name in that case.
             var registered = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
             var isOtherNode = registered != node.Name && (pods.ContainsKey(node.Name) || latest.Nodes.ContainsKey(registered));
             return pods.GetValueOrDefault(isOtherNode ? node.Name : registered);

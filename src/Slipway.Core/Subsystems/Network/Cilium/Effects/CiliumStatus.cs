@@ -65,8 +65,8 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     }
 
     /// <summary>
-    /// True if the workload is ready. A stalled rollout counts as ready, because waiting would not finish it. The plan has a separate
-    /// action that finishes it, unless another tool manages Cilium.
+    /// True if the workload is ready. A rollout that is stalled by nodes that are down counts as ready, because waiting would not finish
+    /// it. A separate action finishes such a rollout, unless another tool manages Cilium.
     /// </summary>
     private static bool IsReady(Workload workload, IReadOnlyList<ClusterPod> pods, IReadOnlyList<string> dead) =>
         workload.Current

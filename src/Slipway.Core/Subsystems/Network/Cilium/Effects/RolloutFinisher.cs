@@ -28,8 +28,7 @@ internal sealed class RolloutFinisher(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Also continue if the run excludes nodes: they may be down already, and Kubernetes needs almost a minute to mark an unreachable
-        // node as down.
+        // Do not return early if the run excludes nodes. They may already be down, and Kubernetes needs almost a minute to detect that.
         if (desired.LeftOut.Count == 0 && !status.HasDead)
         {
             return;
@@ -70,8 +69,8 @@ internal sealed class RolloutFinisher(
             .Where(set => !set.IsDone)
             .ToList();
 
-        // First delete a cilium-operator pod on a node that is down. The pod tolerates that node's taints, so it is never evicted. While it
-        // is terminating, it keeps its replacement from being scheduled on the same node.
+        // First delete a cilium-operator pod on a node that is down, because it tolerates that node's taints and is never evicted. The
+        // deleted pod stays in Terminating, which keeps its replacement off that node.
         _next = pods.Where(pod => pod.Name.StartsWith("cilium-operator-", StringComparison.Ordinal) && dead.Contains(pod.Node))
             .GroupBy(pod => pod.Node)
             .FirstOrDefault(onNode => !onNode.Any(pod => pod.IsTerminating))

@@ -16,7 +16,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
 
     public static FilterConditions For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Clock);
 
-    /// <summary>Returns no condition if no node should run the filter.</summary>
+    /// <summary>Creates the condition that verifies the filter on the nodes; empty if no node should run the filter.</summary>
     public IEnumerable<Condition> Create()
     {
         var guarded = desired.NodesInScope.Where(node => AgentConfigJson.IsWanted(desired.Spec, node)).ToList();

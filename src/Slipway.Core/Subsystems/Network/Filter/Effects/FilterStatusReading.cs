@@ -27,7 +27,7 @@ internal sealed record FilterStatusReading(FileContent File, DateTimeOffset? Now
     {
         var now = known ?? (await readClock())?.Earliest;
         var file = await readFile();
-        // A status that appears to be dated in the future may have been written during a slow read.
+        // A status that seems dated in the future may have been written during a slow read, so read the node's clock again.
         if (
             FilterJudge.DescribeProblem(file, now, out var status) is not null
             && status?.WrittenAt > now

@@ -133,8 +133,8 @@ public sealed class EnforcementStop
         _effects.StepAsync(node, "stop enforcing policies", async () =>
         {
             var interview = new AgentQueries(_kubernetes, agent, null);
-            // During an enforcement trial, only the host endpoint enforces policies. The agent-wide audit option is already enabled then,
-            // so the host endpoint must be switched separately.
+            // Switch the host endpoint separately. During an enforcement trial it enforces policies although the agent-wide audit option is
+            // enabled, so setting that option would not stop it.
             var own = (await interview.AskHostAsync(cancellationToken)).Value?.FirstOrDefault(endpoint => endpoint.IsHost);
             if (own is { JudgesIngress: true, IsAudit: false })
             {

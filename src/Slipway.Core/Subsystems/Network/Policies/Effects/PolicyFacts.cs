@@ -39,7 +39,8 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
             );
         }
 
-        // Deleting the namespace of an aborted 'verify' also removes its leftovers in other namespaces.
+        // Include the expired probe namespaces of an aborted 'slipway verify'. Deleting such a namespace also removes that run's leftovers
+        // in other namespaces.
         foreach (var (id, live) in await kubernetes.OwnedAsync("v1", "Namespace", cancellationToken))
         {
             if (ProbeMarks.IsLeftOver(live, time.GetUtcNow()))

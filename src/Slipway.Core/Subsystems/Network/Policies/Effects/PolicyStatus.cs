@@ -21,8 +21,8 @@ internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, 
             options.PolicyTimeout
         )
         {
-            // If nothing changed, leave the check of the agents to the run's last phase, so that a stale agent on another node does not
-            // block a validator's start.
+            // If nothing changed, the agents are checked only in the run's last phase. A stale agent on another node then does not block a
+            // validator's start.
             Then = agents.HasChanges ? new([.. agents.CreateLoaded()], options.PolicyTimeout) : null,
         };
 

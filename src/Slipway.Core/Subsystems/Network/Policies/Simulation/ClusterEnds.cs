@@ -113,7 +113,9 @@ public static class ClusterEnds
             .Distinct()
             .Select(source => NetworkEnd.Outside(source.Range.BaseAddress) with { Name = $"{source.Name} {source.Range}" });
 
-    /// <summary>Lists the senders that only a control plane's firewall distinguishes from other nodes and unknown senders.</summary>
+    /// <summary>
+    /// Lists the senders that matter only to a control plane's firewall: the API endpoint's load balancer and the other control planes.
+    /// </summary>
     internal static IEnumerable<NetworkEnd> ControlPlaneClients(ClusterSpec spec)
     {
         if (spec.FindForeignEndpoint() is { } address)

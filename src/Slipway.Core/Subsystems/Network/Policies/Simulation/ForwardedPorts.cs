@@ -22,7 +22,9 @@ internal sealed class ForwardedPorts
     private readonly ClusterSpec _spec;
     private readonly List<Forward> _known;
 
-    /// <summary>The NodePort range if the cluster's Services are unknown; otherwise null.</summary>
+    /// <summary>
+    /// The range in which any port may be a NodePort, because the cluster's Services were not queried; null if they were.
+    /// </summary>
     private readonly PortRange? _unseen;
 
     /// <param name="live">The cluster's Services and pods; null if the cluster was not queried.</param>

@@ -23,7 +23,7 @@ internal static class LabelMatch
         "controller-revision-hash",
         "annotation",
         "etcd_node",
-        // Since cilium/cilium#43725.
+        // Cilium excludes this prefix since cilium/cilium#43725.
         "topology.kubernetes.io",
     ];
 

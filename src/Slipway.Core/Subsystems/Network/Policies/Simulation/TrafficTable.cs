@@ -9,7 +9,10 @@ namespace Slipway.Core.Policies.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficPort(string Name, PortRange Ports, Transport Transport)
 {
-    /// <summary>The names of sample ports: Any represents all ports, and Other represents all ports that no earlier row lists.</summary>
+    /// <summary>
+    /// The labels of rows that test one sample port. <c>Any</c> represents all ports, and <c>Other</c> represents the ports that no earlier
+    /// row lists.
+    /// </summary>
     internal const string Any = "all, such as",
         Other = "others, such as";
 
@@ -46,8 +49,10 @@ public static class TrafficTable
     /// <summary>A public address outside all reserved ranges.</summary>
     internal static readonly NetworkEnd Internet = NetworkEnd.Outside(IPAddress.Parse("9.9.9.9")) with { Name = "the internet" };
 
-    /// <param name="from">The sources; when empty, one of each kind that the spec knows.</param>
-    /// <param name="to">The destinations; when empty, one node of each kind, the pods that policies protect, and the internet.</param>
+    /// <param name="from">The sources; if empty, one representative of each type of sender in the spec.</param>
+    /// <param name="to">
+    /// The destinations; if empty, one node from each group of similar nodes, the pods that policies protect, and the internet.
+    /// </param>
     /// <param name="ports">The destination ports; when empty, the ports that are relevant for each destination.</param>
     public static IReadOnlyList<TrafficRow> Build(
         ClusterSpec spec,
@@ -96,7 +101,7 @@ public static class TrafficTable
         return tried.Select(number => policies.Judge(source, target, number, port.Transport)).MaxBy(verdict => verdict.Outcome)!;
     }
 
-    /// <summary>One node of each kind, and the pods that policies protect.</summary>
+    /// <summary>Returns one node from each group of similar nodes, and the pods that policies protect.</summary>
     internal static IReadOnlyList<NetworkEnd> Protected(ClusterSpec spec, PolicySimulation policies) =>
         [
             .. ClusterEnds.KindsOfNodes(spec, policies),
