@@ -6,7 +6,10 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Slipway.Analyzers;
 
-/// <summary>Rejects three forms that pack several statements, or an if statement, into one expression.</summary>
+/// <summary>
+/// Rejects three expression forms that hide statements: assignments packed into a tuple, a conditional that assigns a variable to itself,
+/// and an awaited conditional with a branch that does nothing.
+/// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class PackedStatementAnalyzer : DiagnosticAnalyzer
 {

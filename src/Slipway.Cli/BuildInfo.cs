@@ -4,7 +4,7 @@ namespace Slipway.Cli;
 
 internal static class BuildInfo
 {
-    /// <summary>For example <c>0.1.0</c>; the build adds <c>+commit</c> when it knows the commit.</summary>
+    /// <summary>The product version, such as <c>0.1.0</c>. The build appends <c>+commit</c> if it knows the commit.</summary>
     public static string Version { get; } =
         typeof(BuildInfo).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 }

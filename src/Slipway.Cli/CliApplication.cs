@@ -166,8 +166,8 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var context = new CommandContext(parsed, settings, output, environment);
         SimulationWatch.Start(() => output.Message("note: ", "yellow", SimulationMark.Note));
         var exitCode = await ExecuteAsync(command, context, cancellationToken);
-        // Without the secrets file, a command uses throwaway secrets, and its error misleadingly points at certificates or nodes. The
-        // excluded commands can run before the file exists, and report its absence themselves.
+        // Warn about a missing secrets file. The command then used throwaway secrets, so its error wrongly blames certificates or nodes.
+        // The commands excluded here report the missing file themselves.
         if (
             exitCode is ExitCodes.Unreachable or ExitCodes.Unsafe
             && command is not (UpCommand or ReadOnlyCommand or DoctorCommand or EtcdRestoreCommand)

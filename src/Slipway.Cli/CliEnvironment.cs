@@ -39,7 +39,7 @@ public sealed record CliEnvironment
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Wraps a run's journal, so that an embedding host can observe each effect.</summary>
+    /// <summary>Wraps a run's journal, so that an embedding host can observe each change that the run makes.</summary>
     public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
 
     /// <summary>Loads a spec and connects to its cluster. An embedding host replaces this to supply its own machines.</summary>

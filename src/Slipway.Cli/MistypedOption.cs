@@ -20,7 +20,8 @@ internal static class MistypedOption
                 ?.Value
             : null;
 
-        // An option's value may start with a single dash, such as the kernel argument -quiet, which removes 'quiet' in a schematic.
+        // Treat a single-dash word as an option only if it was parsed as an argument. As an option's value it can be valid, such as the
+        // kernel argument -quiet, which removes 'quiet' in a schematic.
         bool IsOption(Token token) =>
             token.Value.StartsWith("--", StringComparison.Ordinal)
             || (token.Value.Length > 1 && token.Value[0] == '-' && parsed.CommandResult.Tokens.Contains(token));

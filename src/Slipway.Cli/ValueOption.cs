@@ -24,7 +24,7 @@ internal static class ValueOption
             },
         };
 
-    /// <summary>Refuses numbers below 1 and above <paramref name="most"/>.</summary>
+    /// <summary>Makes the option reject numbers below 1 or above <paramref name="most"/>.</summary>
     public static Option UpTo(this Option option, int most)
     {
         option.Validators.Add(result =>

@@ -14,7 +14,10 @@ internal sealed record AgentConfig
 
     public FilterMode Mode { get; init; } = FilterMode.Observe;
 
-    /// <summary>The interfaces to filter. Empty means every physical interface, each with <see cref="SlotPolicy.Own"/>.</summary>
+    /// <summary>
+    /// The interfaces to filter. Empty means every physical interface, each attached with <see cref="SlotPolicy.Own"/>: as its XDP program
+    /// if it has none, and otherwise through tcx.
+    /// </summary>
     public IReadOnlyList<InterfaceConfig> Interfaces { get; init; } = [];
 
     public IReadOnlyList<PortConfig> Ports { get; init; } = PortConfig.Defaults;
@@ -125,8 +128,8 @@ internal sealed record AffinityConfig
 }
 
 /// <summary>
-/// Redirects over-limit packets of unknown senders to other CPUs (cpumap) instead of dropping them, so that processing them does not delay
-/// staked peers.
+/// Settings for the quarantine, which redirects over-limit packets of unknown senders to other CPUs (cpumap) instead of dropping them.
+/// Processing those packets then does not delay staked peers.
 /// </summary>
 internal sealed record QuarantineConfig
 {

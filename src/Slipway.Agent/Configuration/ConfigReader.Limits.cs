@@ -8,7 +8,9 @@ internal static partial class ConfigReader
 {
     private const int HighestBurst = 1_000_000;
 
-    /// <summary>The rate that refills the largest bucket on every tick of the Talos kernel (250 Hz).</summary>
+    /// <summary>
+    /// The highest configurable rate, in packets per second: the largest burst on each of the Talos kernel's 250 ticks per second.
+    /// </summary>
     private const int HighestRate = 250 * HighestBurst;
 
     private static LimitsConfig Limits(ConfigSection section) =>

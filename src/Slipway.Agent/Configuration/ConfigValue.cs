@@ -15,7 +15,7 @@ internal sealed record ConfigValue(JsonElement Json, string Path, ConfigText Fil
     /// <summary>The text of a string. Empty for any other value, so that no parser accepts it.</summary>
     public string Text => Json.ValueKind == JsonValueKind.String ? Json.GetString()! : "";
 
-    /// <summary>The value as it is written, shortened.</summary>
+    /// <summary>The value's JSON text, shortened for error messages.</summary>
     public string Found =>
         Json.ValueKind switch
         {

@@ -11,7 +11,7 @@ internal sealed record Finding
     /// <summary>1-based, in bytes; 0 when the finding is about the whole file.</summary>
     public int Column { get; init; }
 
-    /// <summary>Such as <c>ports[2].role</c>; empty for the whole file.</summary>
+    /// <summary>The JSON path of the invalid value, such as <c>ports[2].role</c>; empty for the whole file.</summary>
     public string Path { get; init; } = "";
 
     /// <summary>The problem, with the value that was found.</summary>

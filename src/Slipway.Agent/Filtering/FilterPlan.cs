@@ -119,8 +119,8 @@ internal sealed record FilterPlan
     }
 
     /// <summary>
-    /// Whether the port must never be guarded. This includes UDP ports below 1024, where DHCP replies arrive: Solana uses none, so an RPC
-    /// that reports one is wrong.
+    /// True if the port must never be filtered. This includes UDP ports below 1024, where DHCP replies arrive. Solana uses no such port, so
+    /// an RPC that reports one is wrong.
     /// </summary>
     private static bool IsSafe(AgentConfig config, TransportProtocol protocol, ushort port) =>
         (protocol == TransportProtocol.Udp && port < 1024)

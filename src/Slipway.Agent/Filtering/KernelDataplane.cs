@@ -162,7 +162,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Detach()
     {
-        // Stop polling first, or the poller would reattach the filter to the slot that it has just left.
+        // Stop polling first, or the poller would reattach the filter right after it is detached.
         _pacer?.Dispose();
         _pacer = null;
         _node?.Dispose();
@@ -170,7 +170,8 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         _keeper = null;
         _fill = null;
         _inForce = null;
-        // Detaching through the pins also finds an earlier agent's filter, and loads no program that the kernel could reject.
+        // Detach through the bpffs pins. This also removes an earlier agent's filter, and cannot fail in the verifier, because it loads no
+        // program.
         NodeFilter.DetachAll(pins);
     }
 

@@ -22,8 +22,8 @@ internal sealed class NicKeeper(NodeFilter node)
     private bool _isDetachedFromOthers;
 
     /// <summary>
-    /// True if the filter is set to run in front of another XDP program on any interface. Such interfaces must be polled between the
-    /// agent's rounds.
+    /// True if the filter is set to run in front of another XDP program on any interface. Such interfaces must be polled more often than
+    /// the main loop runs.
     /// </summary>
     public bool Follows { get; private set; }
 

@@ -43,8 +43,9 @@ internal static class PlannedLimits
             var reserves = PeerReserves.Beside(pool);
             var isSourceSoft = group == PeerGroup.Unknown && !cap.IsConfigured && pool.Limit is not null;
 
-            // Without this node in the stake table, unknown senders may be validators, and the default per-sender limit is too low for
-            // them. So apply a per-sender limit then only if it is soft or explicitly configured.
+            // Without this node in the stake table, unknown senders may be validators, for which the default per-sender limit is too low.
+            // In that case, apply the limit only if the operator configured it, or if it is soft (may be exceeded while the shared limit
+            // has room).
             var source = isOurs || isSourceSoft || cap.IsConfigured ? cap.Limit : null;
             return new LimitStatus
             {

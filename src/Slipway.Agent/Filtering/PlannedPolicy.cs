@@ -12,8 +12,8 @@ internal static class PlannedPolicy
         {
             OwnAddresses = plan.OwnAddresses,
             ShredVersion = plan.ShredVersion,
-            // The validator's identity is deliberately unset: Agave's set-identity command changes it immediately, and repair requests
-            // would be dropped until the next stake refresh.
+            // Leave the validator's identity unset. Agave's set-identity command can change it at any time, and the filter would then drop
+            // repair requests for the new identity until the next stake refresh.
             Limits = Limits(plan, config),
             MarkMetadata = config.Marks.Metadata,
             MarkDscp = config.Marks.Dscp.Count == 0 ? null : config.Marks.Dscp.ToDictionary(entry => entry.Key, entry => (byte)entry.Value),

@@ -5,9 +5,9 @@ using Slipway.Xdp.Network;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Polls, on a dedicated thread, the XDP slots that another program owns. The kernel sends no event when the owner replaces its program,
-/// and packets pass unfiltered until the filter is chained in front again. Loading a program does raise an event, so the slots are polled
-/// every few milliseconds for a second after a load, and less often otherwise.
+/// Polls, on a dedicated thread, the interfaces on which the filter runs in front of another application's XDP program. When that program
+/// is replaced, packets pass unfiltered until the filter is reattached. The kernel reports program loads but not replacements, so polling
+/// speeds up for one second after each load.
 /// </summary>
 internal sealed class XdpSlotPoller : IDisposable
 {

@@ -7,12 +7,15 @@ namespace Slipway.Agent.Guarding;
 internal sealed class Flood(string cause, TimeProvider time)
 {
     /// <summary>
-    /// The lowest <see cref="Share"/>. Shrinking stops here, because the loss may have a cause that no rate limit can fix. One eighth still
-    /// allows normal mainnet traffic.
+    /// The lowest factor (<see cref="Share"/>) applied to a pool's rate limit. A minimum is needed because the packet loss may have a cause
+    /// that no rate limit can fix. One eighth still allows normal mainnet traffic.
     /// </summary>
     public const double MinShare = 1.0 / 8;
 
-    /// <summary>The highest <see cref="Share"/>. Shrinking from a larger value would take too long when the flood grows.</summary>
+    /// <summary>
+    /// The highest factor (<see cref="Share"/>) applied to a pool's rate limit. A higher limit would take too long to shrink when the flood
+    /// grows.
+    /// </summary>
     public const double MaxShare = 8;
 
     private const double Growth = 0.01;
@@ -29,8 +32,8 @@ internal sealed class Flood(string cause, TimeProvider time)
     private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The flood is also over when <see cref="IsIndicatedBy"/> has been false for this time, because the node may be keeping up with the
-    /// traffic.
+    /// A flood also ends when <see cref="IsIndicatedBy"/> has been false for this long, even if traffic stays high, because the node may be
+    /// keeping up.
     /// </summary>
     private static readonly TimeSpan s_unconfirmed = TimeSpan.FromMinutes(10);
 
@@ -55,7 +58,8 @@ internal sealed class Flood(string cause, TimeProvider time)
             return traffic.IsAbnormal;
         }
 
-        // A validator client can also discard flood packets in its own queues, where the kernel counts no loss.
+        // Mostly rejected traffic from unknown senders is a flood even without measured loss: a validator client can discard packets in its
+        // own queues, which the kernel does not count.
         return traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers;
     }
 

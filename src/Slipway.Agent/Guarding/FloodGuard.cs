@@ -5,8 +5,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Tracks which pools are flooded. Apart from bans, guard mode drops packets only in those pools. The other modes also track floods:
-/// enforce mode to size the pools, and observe mode to predict what guard mode would drop.
+/// Tracks which pools (groups of senders that share a rate limit) are flooded. Apart from bans, guard mode drops packets only in those
+/// pools. Enforce mode uses the result to adapt their rate limits, and observe mode to predict what guard mode would drop.
 /// </summary>
 internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 {
@@ -65,7 +65,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
         return drops;
     }
 
-    /// <summary>Forgets all floods, which disarms the guard.</summary>
+    /// <summary>Clears all floods, so that guard mode stops rate limiting.</summary>
     public void Reset(string cause)
     {
         _floods.Clear();
@@ -101,8 +101,8 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
             _floods.Add(pool, flood);
         }
 
-        // Loss at another role's sockets may be unrelated to this flood. It stops the pool from exceeding its limit, but does not shrink
-        // the pool.
+        // Loss at the sockets of another port role may be unrelated to this flood. Such loss keeps the pool's rate limit from growing above
+        // the configured value, but does not lower it further.
         var hasOtherLoss = traffic.HasLoss && !traffic.HasOwnLoss;
         var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce && !hasOtherLoss;
         flood.Update(traffic, mayExceedLimit ? Flood.MaxShare : 1);

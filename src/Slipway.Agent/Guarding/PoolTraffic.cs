@@ -2,11 +2,12 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Agent.Guarding;
 
-/// <summary>The current traffic of one pool. All rates are packets per second.</summary>
+/// <summary>The current traffic of one pool (a group of senders that share a rate limit). All rates are packets per second.</summary>
 internal sealed record PoolTraffic
 {
     /// <summary>
-    /// The minimum rejection rate that counts as abnormal. A validator client keeps up with less, regardless of the limits.
+    /// The rejected packets per second above which traffic can count as abnormal. A validator client can handle a lower rate without the
+    /// filter.
     /// </summary>
     private const int MinRejectedRate = 5000;
 
@@ -52,7 +53,10 @@ internal sealed record PoolTraffic
     /// </summary>
     public bool IsAbnormallyHigh => Sent > NormalRate;
 
-    /// <summary>True if the filter rejects most packets. For peers, who may exceed their limits, only invalid packets count.</summary>
+    /// <summary>
+    /// True if the filter rejects most of the pool's packets. For staked and known peers, only invalid packets count, because those peers
+    /// may legitimately exceed their rate limits.
+    /// </summary>
     public bool IsMostlyRejected => (Pool.IsOfPeers ? Invalid : Rejected) > Math.Max(Accepted, MinRejectedRate);
 
     public bool IsAbnormal => IsAbnormallyHigh || IsMostlyRejected;

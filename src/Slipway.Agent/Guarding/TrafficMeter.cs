@@ -64,8 +64,8 @@ internal sealed class TrafficMeter(TimeProvider time)
         || cell is { Reason: Reason.Accepted } or { Reason: Reason.Established, Role: PortRole.TpuQuic or PortRole.Quic };
 
     /// <summary>
-    /// Estimates how many packets of a pool a full NIC ring lost before the filter could count them. A flood may fill only one of many
-    /// rings, so the loss is attributed only to a pool that has most of the node's traffic.
+    /// Estimates how many of a pool's packets were lost in a full RX ring before the filter could count them. A flood may fill only one of
+    /// many rings, so the loss is attributed only to a pool that has most of the node's traffic.
     /// </summary>
     private double EstimateMissed(double countedInPool)
     {

@@ -33,8 +33,9 @@ internal sealed class ValidatorSockets(TimeProvider time)
     /// <param name="sockets">All UDP sockets of the node.</param>
     /// <returns>The number of datagrams dropped since the last call, by port role. Send-only sockets are excluded.</returns>
     /// <remarks>
-    /// A socket seen for the first time reports all drops since it was opened. The first call therefore includes drops from before the
-    /// agent started. They have no effect: callers cap these counts by the growth of the node's counter, which is zero at first.
+    /// A socket seen for the first time reports all drops since it was opened, so the first call includes drops from before the agent
+    /// started. This is harmless, because callers cap the counts at the increase of the node-wide drop counter, which is 0 on the first
+    /// reading.
     /// </remarks>
     public Dictionary<PortRole, ulong> CountDrops(IEnumerable<UdpSocket> sockets)
     {

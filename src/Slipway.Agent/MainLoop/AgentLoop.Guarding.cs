@@ -4,7 +4,10 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Running;
 
-/// <summary>Monitors the node's packet loss, arms the program in guard mode, and collects observation data in every mode.</summary>
+/// <summary>
+/// Monitors the node's packet loss, turns on rate limiting during floods in guard mode, and collects the data for 'slipway xdp report' in
+/// every mode.
+/// </summary>
 internal sealed partial class AgentLoop
 {
     private readonly FloodGuard _guard = new(log, time);
@@ -18,7 +21,8 @@ internal sealed partial class AgentLoop
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
     /// <summary>
-    /// Reads packet loss and updates flood detection. Runs in each round, and also between rounds unless the filter is off.
+    /// Reads packet loss and updates flood detection. Runs in each round of the main loop, and also between rounds unless the filter is
+    /// off.
     /// </summary>
     public void WatchLosses()
     {

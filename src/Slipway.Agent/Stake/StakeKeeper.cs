@@ -9,8 +9,8 @@ namespace Slipway.Agent.Stake;
 internal sealed class StakeKeeper
 {
     /// <summary>
-    /// How long a table that appears to belong to another Solana cluster is rejected; meanwhile its nodes count as known peers. Also the
-    /// minimum time that an address keeps its stake after it disappears from responses.
+    /// One day. A table that appears to belong to another Solana cluster is rejected for this long, and its nodes count as known peers
+    /// meanwhile. An address that disappears from responses also keeps its stake for at least this long.
     /// </summary>
     private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
 
@@ -191,8 +191,8 @@ internal sealed class StakeKeeper
 
     private string? Accept(StakeTable table)
     {
-        // Replace the baseline only once a day. If it were the previous table, responses that change by a third each minute could drift to
-        // another cluster within two minutes.
+        // New tables are compared with this baseline, so replace it only once a day. Comparing with the previous table would let a series
+        // of partial changes replace the whole table with another cluster's within minutes.
         if (_dayOld.Source != table.Source || _time.GetElapsedTime(_dayBeganAt) >= s_day)
         {
             _lamports = _lamports

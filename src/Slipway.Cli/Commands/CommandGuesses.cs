@@ -131,8 +131,8 @@ internal static class CommandGuesses
     }
 
     /// <summary>
-    /// True for the guesses that are usage errors even with --help. For compatibility with released behavior, all others print help and
-    /// exit with code 0, so do not extend this list.
+    /// True if a mistyped command is a usage error even with --help. All other mistyped commands print help and exit with code 0. Do not
+    /// extend this list, because that would change an existing exit code.
     /// </summary>
     public static bool RejectsHelp(Command parent, string word) =>
         (parent, word) switch

@@ -39,7 +39,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
             session = await _identity.AddKeysAsync(context, session, cancellationToken);
         }
 
-        // Apply the maintenance windows, so that 'plan' reports when 'up' would refuse to start outside them.
+        // Apply the maintenance windows, so that 'plan' reports if 'up' would refuse to start because no window is open.
         session.Options = session.Options with { KeepsWindows = true };
         TalosconfigWarnings.Print(context, session);
         var run = session.ReadOnlyContext();

@@ -9,7 +9,7 @@ public abstract class SlipwayCommand(string name, string description) : Command(
     public abstract IReadOnlyList<Example> Examples { get; }
 
     /// <summary>
-    /// True if the command also prints advisory warnings about valid choices, because users base decisions on its output.
+    /// True if the command also warns about settings that are valid but questionable, because users base decisions on its output.
     /// </summary>
     public virtual bool GivesAdvice => false;
 

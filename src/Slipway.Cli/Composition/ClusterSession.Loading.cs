@@ -25,7 +25,7 @@ namespace Slipway.Cli.Composition;
 /// <content>Reads the spec and its files, and creates the connections. Contacts nothing and writes nothing.</content>
 public sealed partial record ClusterSession
 {
-    /// <summary>Validity of the certificate for the run's own calls; longer than any run.</summary>
+    /// <summary>The lifetime of the client certificate that Slipway itself uses during a run. It is longer than any run.</summary>
     private static readonly TimeSpan s_runIdentity = TimeSpan.FromDays(1);
 
     /// <summary>Validity of the operator's certificates: one year, as in talosctl.</summary>
@@ -44,7 +44,7 @@ public sealed partial record ClusterSession
         var warnings = read.Findings.ToList();
         if (request.IsCheck)
         {
-            // Only validation checks these files up front. Other commands check them when they use them.
+            // Only validating commands check the spec's referenced files up front. Other commands check each file when they use it.
             warnings.AddRange(NamedFiles.Check(spec, files.File));
         }
 
@@ -235,7 +235,7 @@ public sealed partial record ClusterSession
         };
     }
 
-    /// <summary>Identity for the operator's kubeconfig, helm and the run's own calls.</summary>
+    /// <summary>Creates the Kubernetes admin certificate and key for the operator's kubeconfig, Helm and Slipway's own API calls.</summary>
     internal static PemPair KubernetesAdmin(SecretsBundle secrets, DateTimeOffset now) =>
         ClientIdentity.MintKubernetesAdmin(secrets.Kubernetes, OperatorIdentity, now).Pair;
 

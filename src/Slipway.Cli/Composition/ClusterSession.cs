@@ -56,8 +56,8 @@ public sealed partial record ClusterSession : IAsyncDisposable
         Open(context, await SpecInput.ReadAsync(context, cancellationToken));
 
     /// <summary>
-    /// Opens the cluster for a command that saves no secrets. If there is no secrets file yet, this avoids spending seconds on generating
-    /// an RSA key.
+    /// Opens the cluster for a command that saves no secrets. If there is no secrets file yet, it uses throwaway keys, which avoids
+    /// spending seconds on generating an RSA key.
     /// </summary>
     internal static async Task<ClusterSession> OpenToReadAsync(CommandContext context, CancellationToken cancellationToken) =>
         Open(context, await SpecInput.ReadAsync(context, cancellationToken) with { NewSecrets = SecretsOptions.ThrowAway });

@@ -45,7 +45,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
             && (PlainSecrets.Find(Text).Count > 0 || PlainSecrets.FindLeftBySops(Path, Text) is not null)
         );
 
-    /// <summary>Names the first secret, for a message.</summary>
+    /// <summary>A phrase for messages that identifies the first secret in the file.</summary>
     public string Secret => PlainSecrets.Find(Text) is [{ Length: > 0 } first, ..] ? $"a secret ({first})" : "a secret";
 
     /// <summary>

@@ -129,7 +129,7 @@ public sealed record SpecInput
             return $"run 'slipway import' to write one for the cluster of {path}; for machines in maintenance mode, {Draft}";
         }
 
-        // 'talosctl gen config' writes a talosconfig to the working directory, without any addresses.
+        // A talosconfig in the working directory may come from 'talosctl gen config' and have no addresses, so the hint includes -n.
         return System.IO.File.Exists(context.FullPath("talosconfig"))
             ? "run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for "
                 + $"machines in maintenance mode, {Draft}"

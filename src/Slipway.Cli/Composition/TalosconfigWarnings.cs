@@ -46,8 +46,8 @@ internal static class TalosconfigWarnings
     }
 
     /// <summary>
-    /// Warns about endpoints that are not nodes of the spec, if the context also lists a control plane. Otherwise they may be a tunnel or a
-    /// load balancer.
+    /// Warns about talosconfig endpoints that are not nodes of the spec. Skips a context that lists no control plane, because its endpoints
+    /// may be a tunnel or a load balancer.
     /// </summary>
     private static void WarnOfEndpoints(CommandContext context, ClusterSpec spec, string path, string name, IReadOnlyList<string> endpoints)
     {

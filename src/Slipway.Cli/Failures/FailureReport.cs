@@ -101,7 +101,8 @@ public sealed record FailureReport
         error switch
         {
             BadInputException bad => For(FailureReason.BadInput, CountErrors(bad)) with { Findings = bad.Diagnostics },
-            // Keep an interrupted run's message, which counts the changes made. Other commands change nothing or start over.
+            // Keep an interrupted run's message, because it says how many changes were made. Other interrupted commands need no such
+            // message: they change nothing, or start over when rerun.
             SlipwayException { Reason: FailureReason.Interrupted } run => For(run.Reason, run.Message),
             OperationCanceledException or SlipwayException when cancellationToken.IsCancellationRequested => For(
                 FailureReason.Interrupted,
@@ -224,7 +225,8 @@ public sealed record FailureReport
     }
 
     /// <summary>
-    /// Finds a spec file that was passed without -f. Skips commands with positional arguments, which may not read a spec at all.
+    /// Returns the path of a spec file that was passed without -f, or null. Skips commands with positional arguments, which may not read a
+    /// spec at all.
     /// </summary>
     private static string? FindStraySpec(ParseResult parsed) =>
         parsed.CommandResult.Command is SlipwayCommand { Arguments.Count: 0 }

@@ -104,5 +104,5 @@ internal sealed record PortTraffic(PortRole Role, PeerGroup Group, ulong Packets
 
 internal sealed record DropRow(PortRole Role, PeerGroup Group, Reason Reason, ulong Packets);
 
-/// <param name="Decision">The best decision that this finding allows. Informational findings use Safe.</param>
+/// <param name="Decision">The most favorable decision that is still possible with this finding. Informational findings use Safe.</param>
 internal sealed record ArmingFinding(ArmingDecision Decision, string Message, string Fix);

@@ -53,8 +53,8 @@ internal static class DropSafetyRules
             yield break;
         }
 
-        // A stake table lowers the rate limits of unknown senders. If there is a table, count only the time observed with it, because only
-        // that time tested the lower limits.
+        // Unknown senders get lower rate limits when there is a stake table. If there is one, count only the time observed with the table,
+        // because the lower limits were not tested before.
         var hasTable = status.Stake is { Stale: null };
         var seen = TimeSpan.FromSeconds(Math.Max(hasTable ? report.SecondsWithStake : report.ObservedSeconds, 0));
         if (seen < minObserved)
@@ -176,7 +176,8 @@ internal static class DropSafetyRules
         var limit = tables?.Limits.FirstOrDefault(limit => limit.Role == role && limit.Group == group);
         var key = (IsOverSourceLimit(reason), limit) switch
         {
-            // Suggest 'total', because a 'source' limit in the spec would be a hard limit and allow less than the pool does.
+            // Suggest raising 'total'. The default per-sender limit may be exceeded while the total has room, but a 'source' limit in the
+            // spec is strict and would allow less traffic.
             (true, { IsSourceSoft: true }) => Describe("total", limit.TotalRate),
             (true, _) => Describe("source", limit?.SourceRate),
             // The XDP program counts drops by the 'newcomers' and 'total' limits under one reason, so suggest both.

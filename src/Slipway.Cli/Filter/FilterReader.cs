@@ -102,7 +102,8 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
     }
 
     /// <summary>
-    /// Whether the node lacks the extension. This needs a full observation, so it is called only for nodes without a status file.
+    /// True if the node lacks the XDP filter's system extension. This reads all of the node's facts, so it is called only for nodes without
+    /// a status file.
     /// </summary>
     private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
         FilterProtection.Decide(await node.ObserveAsync(ObservationDepth.Full, cancellationToken)).State == FilterState.Missing;

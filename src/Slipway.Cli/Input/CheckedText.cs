@@ -37,7 +37,7 @@ internal static partial class CheckedText
     )]
     private static partial Regex Reference();
 
-    // Reject a small number without a unit. It would mean bytes, which is never intended.
+    // A size without a unit means bytes, so require at least nine digits. A smaller number is a forgotten unit.
     [GeneratedRegex(@"^[1-9]([0-9]{0,15}(Mi|Gi|Ti|M|G|T)|[0-9]{8,15})\z")]
     private static partial Regex Size();
 

@@ -85,7 +85,7 @@ internal static class MaintenanceSurvey
             ];
     }
 
-    /// <summary>Warns about items in a machine's boot image that its drafted spec entry omits.</summary>
+    /// <summary>Warns about extensions and other settings of a machine's boot image that its drafted spec entry omits.</summary>
     /// <param name="spec">The spec to which the entry is added; null for a new spec.</param>
     public static void WarnAboutLosses(CommandContext context, DraftNode node, ClusterSpec? spec = null)
     {

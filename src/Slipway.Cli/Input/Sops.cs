@@ -80,8 +80,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
         string[] arguments = ["--encrypt", "--input-type", "binary", "--output-type", "yaml", "--filename-override", model];
         var result = Run(model, arguments, text, Path.GetDirectoryName(model));
         var recipients = AgeRecipient().Matches(modelText).Select(match => match.Groups[1].Value).Distinct().ToList();
-        // Do not fall back if the file has key groups. They require several keys together, whereas a flat recipient list lets each key
-        // decrypt alone.
+        // Fall back to the file's age recipients only if it has no key groups. Key groups require several keys together, whereas a flat
+        // recipient list lets each key decrypt alone.
         if (!result.IsSuccess && recipients.Count > 0 && !modelText.Contains("key_groups:", StringComparison.Ordinal))
         {
             result = Run(model, ["--config", "/dev/null", .. arguments, "--age", string.Join(',', recipients)], text);

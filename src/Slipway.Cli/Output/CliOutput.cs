@@ -150,7 +150,9 @@ public sealed class CliOutput : IDisposable
     internal void Write<T>(string kind, T payload, params IEnumerable<string> lines) =>
         Write(kind, payload, console => lines.ToList().ForEach(line => console.WriteLine(line)));
 
-    /// <summary>Prints a result that is YAML for another program, or a document.</summary>
+    /// <summary>
+    /// Prints the result as YAML text for another program if the output format is 'table', and otherwise as a structured document.
+    /// </summary>
     internal void Text<T>(string kind, T payload, Func<string> yaml)
     {
         if (Settings.Format == OutputFormat.Table)
@@ -163,7 +165,7 @@ public sealed class CliOutput : IDisposable
         }
     }
 
-    /// <summary>Prints a document in JSON or YAML, also when the format is a table.</summary>
+    /// <summary>Prints a structured document as JSON or YAML, even if the output format is 'table'.</summary>
     public void Document(JsonObject document)
     {
         Commands.CompleteAdvice(document);

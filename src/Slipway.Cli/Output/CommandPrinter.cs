@@ -58,8 +58,8 @@ internal sealed partial class CommandPrinter
     public string? StateFolder { get; init; }
 
     /// <summary>
-    /// Returns the printer for the daemon's messages. The paths in the daemon's pod do not exist on the operator's computer, so commands
-    /// from there get only the file name of the spec.
+    /// Returns the printer for the daemon's messages. If the spec is mounted in the daemon's pod, suggested commands get only its file
+    /// name, because the pod's paths do not exist on the operator's computer.
     /// </summary>
     public CommandPrinter ForDaemon(bool isInPod)
     {

@@ -88,7 +88,7 @@ internal sealed class PendingWarnings(CliOutput output)
 
         PrintFindings();
 
-        // The error describes these faults, but does not say where they are.
+        // Print only the locations of these findings, because the error describes them but does not say where they are.
         foreach (var finding in mentioned)
         {
             output.Message($"{finding.File}:{finding.Line}:{finding.Column}: {finding.Path}: see the error below");
@@ -147,7 +147,7 @@ internal sealed class PendingWarnings(CliOutput output)
             return false;
         }
 
-        // An error about a whole file has no key, so only its text can show that it means the same fault.
+        // An error about a whole file has no key path to compare, so match it with the finding by its text.
         return error.Path.Length > 0
             ? error.Path == finding.Path && error.Message == finding.Message
             : RepeatsFinding(error.ToString(), finding);

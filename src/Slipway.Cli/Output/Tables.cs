@@ -11,7 +11,7 @@ internal sealed record Column<T>(string Title, Func<T, string?> Text, Func<T, Co
     /// <summary>True for a column that moves below its row first when the terminal is too narrow.</summary>
     public bool IsDetail { get; init; }
 
-    /// <summary>If set, right-aligns the column to at least this width, so that successive tables line up.</summary>
+    /// <summary>The minimum width of a right-aligned column, so that successive tables line up. 0 leaves the column left-aligned.</summary>
     public int FigureWidth { get; init; }
 }
 

@@ -112,7 +112,8 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
             if (_held.Count == 0 || runEvent is not PhaseFinished { Outcome: PhaseOutcome.Unchanged })
             {
                 _held.ForEach(Print);
-                // Report a waiting phase as done, because "no change" would be misleading after minutes of installation.
+                // Report a phase that only waited as changed, because "no change" would be misleading after minutes of waiting for an
+                // installation.
                 Print(
                     _onlyWaits && runEvent is PhaseFinished { Outcome: PhaseOutcome.Unchanged } end
                         ? end with

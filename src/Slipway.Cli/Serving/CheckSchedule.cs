@@ -9,7 +9,8 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
     public static readonly TimeSpan Polling = TimeSpan.FromSeconds(50);
 
     /// <summary>
-    /// The token bucket size, in checks, for each source of changes. A flapping source therefore delays only its own changes.
+    /// The number of checks that one source of changes can trigger in a burst (its token bucket size). Each source has its own bucket, so a
+    /// flapping source does not delay the others.
     /// </summary>
     private const int Burst = 10;
 
@@ -21,7 +22,10 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
     private static readonly TimeSpan s_rest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_firstRetry = TimeSpan.FromSeconds(5);
 
-    /// <summary>The maximum interval. Only a check renews the daemon's client certificates, which are valid for a day.</summary>
+    /// <summary>
+    /// The maximum time between checks. It must stay below a day, because the daemon's client certificates expire after a day and only a
+    /// check renews them.
+    /// </summary>
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(12);
 
     private readonly Lock _gate = new();

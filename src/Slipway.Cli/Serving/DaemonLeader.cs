@@ -9,8 +9,8 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Takes part in the leader election if this daemon monitors votes, or if it may repair and its checks succeed. It releases the Lease on
-/// shutdown, so it must stop after the repair and failover services.
+/// Runs this daemon's part of the leader election. The daemon is a candidate if it monitors validator votes, or if it may repair and its
+/// checks succeed. This service releases the Lease on shutdown, so it must stop after the repair and failover services.
 /// </summary>
 internal sealed partial class DaemonLeader(
     Leadership leadership,
@@ -27,8 +27,8 @@ internal sealed partial class DaemonLeader(
     private readonly Gauge _leads = CreateGauge(watcher.Metrics.Registry);
 
     /// <summary>
-    /// Set if the last check found that the remaining repairs need another daemon, because they would take down this daemon's node. Valid
-    /// only while this daemon remains the leader without interruption.
+    /// A pending handover of leadership, set when the remaining repairs would take down this daemon's node. It expires if this daemon loses
+    /// leadership, even briefly.
     /// </summary>
     private volatile Handover? _handover;
 
@@ -80,8 +80,8 @@ internal sealed partial class DaemonLeader(
             null => LeaderWish.StayOut,
             _ when failovers.IsActing => LeaderWish.Lead,
 
-            // Stay leader if a failover may be needed: checks are slow or fail while a node is down, which is exactly when failovers
-            // happen.
+            // A daemon that cannot repair still leads if a failover may be needed. Checks are slow or fail while a node is down, which is
+            // exactly when failovers happen.
             _ when spec.Daemon.Policy == DaemonPolicy.Observe || watcher.Problem is not null => failovers.NeedsLeader(spec)
                 ? LeaderWish.Lead
                 : LeaderWish.StayOut,
@@ -119,8 +119,8 @@ internal sealed partial class DaemonLeader(
             LogLeader(now.Leads ? $"this daemon, {now.Me}" : now.Leader);
         }
 
-        // Request a check after becoming the leader, or if the standby changed while a handover is due. Compare Term instead of Leads,
-        // because leadership may have been lost and regained since the last step.
+        // Request a check after becoming the leader, or if the standby changed while a handover is pending. Term is a new token each time
+        // this daemon becomes the leader, so comparing it also detects leadership that was lost and regained since the last step.
         if (leadership.Term is { } next && (next != term || (_handover is not null && now.Standby != before.Standby)))
         {
             watcher.CheckSoon();

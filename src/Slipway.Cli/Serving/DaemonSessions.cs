@@ -13,7 +13,7 @@ internal sealed class DaemonSessions(CommandContext context, string? serviceAcco
 
     public bool HasKeys => serviceAccounts is null;
 
-    /// <summary>The operator's check for the daemon's rollouts; null if there is none.</summary>
+    /// <summary>The operator's check program, which must succeed before the daemon takes a node down; null if there is none.</summary>
     public IRolloutCheck? Check { get; init; }
 
     /// <summary>

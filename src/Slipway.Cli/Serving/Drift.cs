@@ -85,7 +85,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
         {
             PhaseIds.Cilium => false,
             PhaseIds.Policies => seen.Gaps.Policies is not null,
-            // A change of the whole cluster may depend on any part.
+            // A cluster-wide difference may depend on any component, so any unobserved component can hide it.
             _ => seen.Pending.Unknown.Count > 0 && !IsNode,
         };
 
@@ -102,8 +102,8 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
 
     private static Drift FromUnknown(UnknownPart part, ClusterStatus seen)
     {
-        // Replace the reason for a machine in maintenance mode, because it contains the fingerprint. For an approval, an operator must read
-        // that from the machine's console.
+        // For a machine in maintenance mode, omit the original reason, which contains the certificate fingerprint. An operator must read
+        // the fingerprint from the machine's console to approve the machine.
         var isBlank = seen.Nodes.Any(node => node.Name == part.Node && node.IsBlank);
         return new(Unknown, part.Target, isBlank ? "in maintenance mode" : part.Reason)
         {

@@ -105,8 +105,8 @@ internal sealed class DriftMetrics
     }
 
     /// <summary>
-    /// Removes the metrics of ready nodes after a failed check. Not-ready nodes keep theirs, or a typo in the spec would resolve their
-    /// alerts.
+    /// Removes the metrics of ready nodes after a failed check. The metrics of not-ready nodes stay, so that a check that fails on a typo
+    /// in the spec does not resolve their alerts.
     /// </summary>
     public void ForgetReadyNodes()
     {

@@ -29,7 +29,7 @@ internal sealed record ClusterView(ClusterStatus Status, DateTimeOffset Time, IR
     /// <summary>False once a later check has failed.</summary>
     public bool IsCurrent { get; init; } = true;
 
-    /// <summary>Computes the status page's verdict, including the repair state that only this process knows.</summary>
+    /// <summary>Computes the health summary for the status page, including the repair state that only this process knows.</summary>
     /// <param name="filters">The XDP filter reports; null if they were not queried.</param>
     public ClusterVerdict Judge(RepairState repairs, IReadOnlyList<NodeFilterReport>? filters = null) =>
         ClusterVerdict.Decide(

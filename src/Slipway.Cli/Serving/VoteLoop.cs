@@ -24,7 +24,7 @@ internal sealed class VoteLoop(
     ValidatorEventPublisher announcer
 ) : ILeader
 {
-    /// <summary>The number of errors in a series after which an operator is alerted.</summary>
+    /// <summary>The number of errors after which an operator is alerted. The count restarts after three minutes without an error.</summary>
     private const int LastingErrors = 5;
 
     /// <summary>
@@ -106,8 +106,8 @@ internal sealed class VoteLoop(
     void ILeader.ThrowIfOwnNodeGoesDown(PlannedAction action) { }
 
     /// <summary>
-    /// Verifies that this daemon is still the leader. It reads leadership.Term, which checks the clock, because the token's timer fires
-    /// late in a process that was frozen.
+    /// Throws if this daemon is no longer the leader. It reads leadership.Term, which checks the clock, instead of waiting for the token's
+    /// cancellation, which comes late in a process that was frozen.
     /// </summary>
     Task ILeader.BeforeEffectAsync(string runFolder)
     {
@@ -157,7 +157,10 @@ internal sealed class VoteLoop(
         _lastHealth = health;
     }
 
-    /// <summary>Reports the mode at the first step and after each change. A daemon without keys warns once instead.</summary>
+    /// <summary>
+    /// Reports the validator's failover mode at the first step and after each change. A daemon without the cluster's keys instead warns
+    /// once that it cannot fail over.
+    /// </summary>
     private void ReportFailoverMode(ValidatorSpec validator)
     {
         var name = validator.Name;
@@ -179,7 +182,8 @@ internal sealed class VoteLoop(
 
     private void ReportBrokenSpec(string name)
     {
-        // Report this early, because the certificates of the last valid session expire after a day.
+        // Alert about an invalid spec early, because the daemon can use the last valid spec only until its certificates expire, within a
+        // day.
         var isSpecBroken = cluster.HasKeys && cluster.TimeWithoutGoodSpec >= s_longestEdit;
         if (isSpecBroken && !_wasSpecBroken)
         {

@@ -188,7 +188,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             }
         );
 
-        // Leases are reference-counted. This one ends with the method, and the shares made from it keep the session open.
+        // This lease is disposed when the method returns. The leases created from it with Share keep the session open.
         await using var lease = new SessionLease(session);
         var open = Publish(lease, cancellationToken);
 
@@ -201,7 +201,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         return open;
     }
 
-    /// <summary>Makes the lease's session the open one, and keeps its secrets out of the output.</summary>
+    /// <summary>Makes the lease's session the current session, and registers its secrets for redaction.</summary>
     private OpenSession Publish(SessionLease lease, CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -211,7 +211,8 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
             _folder = lease.Session.Folder;
 
-            // The list does not keep sessions open. A disposed lease can still report whether its session is open.
+            // The leases in this list are disposed once their spec is loaded, so they do not keep sessions open. They can still report
+            // whether their session is open.
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));

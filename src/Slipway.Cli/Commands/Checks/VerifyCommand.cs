@@ -122,7 +122,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         }
         catch (SlipwayException) when (SimulationWatch.IsSimulated)
         {
-            // A plain build does not include the probe binary, and simulated pods never run it.
+            // Continue without the probe binary: a plain build does not include it, and simulated pods never run it.
             return [];
         }
     }

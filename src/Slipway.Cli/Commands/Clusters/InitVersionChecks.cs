@@ -36,8 +36,8 @@ internal static class InitVersionChecks
     }
 
     /// <summary>
-    /// Throws if the booted Talos version cannot accept the machine's first config. The booted version validates that config, regardless of
-    /// the version that it installs.
+    /// Throws if the Talos version that the machine booted would reject its first config. The booted version validates that config, even if
+    /// the config installs another version.
     /// </summary>
     public static void ThrowIfBootImageUnfit(DraftNode node, ReleaseVersion talos, ReleaseVersion kubernetes)
     {

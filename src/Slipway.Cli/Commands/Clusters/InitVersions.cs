@@ -17,8 +17,8 @@ internal sealed class InitVersions
 {
     private static readonly TimeSpan s_registryTimeout = TimeSpan.FromSeconds(8);
 
-    // Each repository holds the artifact that is published last for a release: Sidero Labs builds the kubelet after a Kubernetes release,
-    // and Cilium's chart follows its images.
+    // Look up the artifact that each project publishes last, so that a version found here is fully released. Sidero Labs builds the kubelet
+    // after a Kubernetes release, and Cilium publishes its chart after its images.
     private static readonly PatchSearch s_talos = new("ghcr.io", "siderolabs/imager", "v");
     private static readonly PatchSearch s_kubernetes = new("ghcr.io", "siderolabs/kubelet", "v");
     private static readonly PatchSearch s_cilium = new("quay.io", "cilium/charts/cilium", "");
@@ -75,7 +75,8 @@ internal sealed class InitVersions
         );
         ReportUnconfirmed(context, chosen);
 
-        // Checked last, because a registry may offer only an older patch release than the table has.
+        // Check the versions after the registry lookup, because a registry may offer only an older patch release than the built-in table
+        // has.
         var versions = new ChosenVersions(chosen[0].Version, chosen[1].Version, chosen[2].Version);
         InitVersionChecks.ThrowIfReportedToFail(versions.Talos, versions.Cilium);
         InitVersionChecks.ReportUnknowns(context, versions.Talos, versions.Cilium);

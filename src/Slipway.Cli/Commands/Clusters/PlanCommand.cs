@@ -68,8 +68,8 @@ internal sealed class PlanCommand()
                 : null;
         var verdict = seen.Judge();
 
-        // Hide the problems of nodes that the health verdict already explains. Keep those that a warning reports: the view does not print
-        // them again, but needs them so that its summary does not call the cluster healthy.
+        // Hide node problems that the health summary already explains. Keep problems that also appear in a warning: PlanView does not print
+        // them twice, but would call the cluster healthy without them.
         var problems = seen.Pending.Problems.Where(problem =>
             FindingsView.IsInWarning(seen.Pending, problem) || !verdict.ExplainsNode(problem.Node)
         );

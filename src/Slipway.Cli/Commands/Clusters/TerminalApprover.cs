@@ -8,8 +8,8 @@ namespace Slipway.Cli.Commands.Clusters;
 internal sealed class TerminalApprover(CommandContext context) : IApprover
 {
     /// <summary>
-    /// True after the first approval. A run asks again if it finds changes outside the approved plan, and may already have applied the
-    /// approved changes.
+    /// True after the first approval. A run asks again if it finds changes outside the approved plan; by then it may already have changed
+    /// the cluster.
     /// </summary>
     private bool _hasApproved;
 
@@ -19,8 +19,8 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
     {
         var asks = !proposal.Plan.IsEmpty && !context.Settings.Yes;
 
-        // WriteBeforeRun hides warnings that the expected error repeats. When asking, do not pass the run's final error, because the
-        // operator must see which nodes will be skipped before answering.
+        // WriteBeforeRun hides warnings that the expected error repeats. Before a prompt, leave out the error expected at the end of the
+        // run, so that the warnings about skipped nodes stay visible.
         var expectedError = asks ? proposal.Refusal : proposal.Refusal ?? proposal.Ending;
 
         // Print the plan even with --yes, so that it appears in a pipeline's log.

@@ -98,7 +98,7 @@ public sealed class UpCommand : SlipwayCommand
             : await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
         if (folder is not null)
         {
-            // Do this before validating the spec, because users also commit specs that have errors.
+            // Update .gitignore before validating the spec, because users also commit specs that have errors.
             await folder.MakeSafeToCommitAsync(context, cancellationToken);
         }
 
@@ -140,7 +140,8 @@ public sealed class UpCommand : SlipwayCommand
         }
         finally
         {
-            // Print the backup reminder even if the run fails, because later runs find the file and do not print it.
+            // Remind the operator to back up the new secrets file even if the run fails, because only the run that creates the file prints
+            // this reminder.
             if (!hadSecrets && File.Exists(secrets))
             {
                 context.Output.Message("note: ", "yellow", $"back up {secrets} now: it is new, and holds all keys of the cluster");

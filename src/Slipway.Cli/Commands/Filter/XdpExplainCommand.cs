@@ -13,7 +13,7 @@ namespace Slipway.Cli.Commands.Filter;
 
 internal sealed class XdpExplainCommand : XdpCommand
 {
-    /// <summary>Largest frame that an interface can carry.</summary>
+    /// <summary>The largest accepted frame, in bytes: a 65,536-byte packet plus the 14-byte Ethernet header.</summary>
     private const int LargestFrame = 65_550;
 
     private readonly FileArgument _packet = new(

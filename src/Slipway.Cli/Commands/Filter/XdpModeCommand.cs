@@ -50,7 +50,9 @@ internal sealed class XdpModeCommand : OperationCommand
         return ExitCodes.Ok;
     }
 
-    /// <returns>The exit code, or null if no node has a filter to switch and the spec is valid enough for a normal run.</returns>
+    /// <returns>
+    /// The exit code, or null to fall back to a normal run, which happens if no node can have a filter and the spec has no errors.
+    /// </returns>
     private async Task<int?> SwitchAtOnceAsync(
         CommandContext context,
         FilterMode mode,
@@ -78,7 +80,7 @@ internal sealed class XdpModeCommand : OperationCommand
 
         var (filters, report) = await change.SwitchAsync(cancellationToken);
         filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was skipped: {error}")] };
-        // The two modes print different document kinds, and scripts depend on that.
+        // Mode 'off' prints a RunReport document and 'observe' prints an XdpMode document. Scripts depend on both kinds.
         if (mode == FilterMode.Off)
         {
             context.Output.Write("RunReport", report with { Warnings = filters.Problems }, WriteTable);

@@ -162,8 +162,8 @@ internal static class ImportWriter
     }
 
     /// <summary>
-    /// True if a validator node uses an installer that 'up' does not build. An import keeps the cluster's custom installer, so that
-    /// installer lacks the XDP filter if the filter was chosen during the import.
+    /// True if a validator node uses a custom installer that 'up' does not build. The import keeps such an installer, so it will lack an
+    /// XDP filter that was requested with the import.
     /// </summary>
     private static bool NamesInstallerOfValidator(ImportedSpec imported) =>
         SpecReader.Read(GlobalOptions.DefaultFile, imported.Text).Spec is { } spec

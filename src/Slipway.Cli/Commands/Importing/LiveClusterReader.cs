@@ -161,8 +161,8 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
     }
 
     /// <summary>
-    /// True if the node was reached on another port, through a tunnel, or by a name that an endpoint resolved. The spec needs the node's
-    /// real address, which Kubernetes reports.
+    /// True if the node was reached on a nonstandard port, through a tunnel, or by a name that a Talos endpoint resolved. The spec then
+    /// needs the node's real address from Kubernetes.
     /// </summary>
     private static bool HasBorrowedAddress((string Address, NodeObservation Seen) node) =>
         node.Seen.Config is not null

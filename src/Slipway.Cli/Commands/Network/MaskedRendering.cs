@@ -166,8 +166,8 @@ internal sealed class MaskedRendering
             return false;
         }
 
-        // The scalar differs from the reference rendering. Show a value only if its field is missing from the reference and the general
-        // redaction rules would not mask it. For a key, only those rules apply.
+        // The text differs from the rendering without secrets. Show a YAML value only if its field is absent from that rendering and the
+        // redaction rules would not mask it. Show a YAML key if the redaction rules would not mask it.
         return field is { } value
             ? !_places.Contains(place) && value.Text(new YamlScalarNode(text) { Style = scalar.Style }) == text
             : SecretText.Mask(text) == text;

@@ -35,8 +35,8 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.OpenInEmergency(context, input, [], out var isWhole);
-        // Find the nodes without a Talos firewall as if policies were enforced, because the spec may already say audit. If the spec has
-        // errors, this list is unreliable, so it must not block the switch.
+        // Find the nodes that only the network policies protect, because they have no Talos firewall. Evaluate the spec as if policies were
+        // enforced, because it may already say audit. If the spec has errors, the list is unreliable and must not block the switch.
         var enforced = session.Spec with { Policies = session.Spec.Policies with { Enabled = true, Audit = false } };
         var unguarded = enforced.Nodes.Where(node => !TalosFirewall.IsOn(enforced, node)).ToList();
         var stopped = await AuditSwitch.RunAsync(

@@ -42,19 +42,22 @@ internal sealed class NodeChoice
         }
     }
 
-    /// <summary>For read-only commands, which default to all nodes.</summary>
+    /// <summary>Creates the node selection for a read-only command, which defaults to all nodes.</summary>
     public static NodeChoice Reading(Command command) => new(command, NamedOrAll, mustName: false, hasAll: false);
 
-    /// <summary>For disruptive commands, which require names or <c>--all</c>.</summary>
+    /// <summary>Creates the node selection for a disruptive command, which requires names or <c>--all</c>.</summary>
     public static NodeChoice Disturbing(Command command) => new(command, Named, mustName: true, hasAll: true);
 
-    /// <summary>For commands that are read-only or disruptive, depending on their arguments.</summary>
+    /// <summary>Creates the node selection for a command that is read-only or disruptive, depending on its arguments.</summary>
     public static NodeChoice Either(Command command) => new(command, NamedOrAll, mustName: false, hasAll: true);
 
-    /// <summary>For commands that wipe nodes and therefore have no <c>--all</c>. Read the result with <see cref="SelectNames"/>.</summary>
+    /// <summary>
+    /// Creates the node selection for a command that wipes nodes and therefore has no <c>--all</c>. Read the result with
+    /// <see cref="SelectNames"/>.
+    /// </summary>
     public static NodeChoice Some(Command command, string description) => new(command, description, mustName: true, hasAll: false);
 
-    /// <summary>For commands that wipe one node. Read it with <see cref="SelectName"/>.</summary>
+    /// <summary>Creates the node selection for a command that wipes one node. Read the result with <see cref="SelectName"/>.</summary>
     public static NodeChoice One(Command command, string description) =>
         new(command, description, mustName: true, hasAll: false, isOne: true);
 

@@ -80,8 +80,8 @@ internal sealed class NodeLogPrinter<T>(CommandContext context, string kind, Fun
 
     /// <summary>Streams lines until Ctrl-C. Reconnects to a node that becomes unreachable.</summary>
     /// <param name="read">
-    /// Reads a node's lines. The bool argument requests past lines; it stays true until a line is printed, so that a failed connection
-    /// loses none.
+    /// Reads a node's lines. The bool argument requests past lines too. It stays true across reconnects until a line is printed, so that a
+    /// failed first connection does not lose the past lines.
     /// </param>
     public async Task FollowAsync(
         IReadOnlyList<NodeSpec> nodes,

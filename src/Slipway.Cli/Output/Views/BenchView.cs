@@ -56,7 +56,7 @@ internal static class BenchView
             null => "",
         };
 
-    /// <summary>Values of the runs between the same nodes as the last one.</summary>
+    /// <summary>Returns the measurement's values from all runs that used the same two nodes as the last run.</summary>
     public static IReadOnlyList<double> Values(IReadOnlyList<NetworkBenchReport> runs, BenchFigure figure) =>
         [
             .. runs.Where(run => (run.From, run.To) == (runs[^1].From, runs[^1].To))

@@ -7,7 +7,7 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints findings one per line as file:line:column, which editors can jump to.</summary>
 internal static class DiagnosticsView
 {
-    /// <summary>Maximum number of findings, so that the first ones stay on the screen.</summary>
+    /// <summary>The maximum number of findings printed, so that the first ones stay on the screen.</summary>
     private const int Max = 50;
 
     /// <summary>Downgrades errors to warnings, for a command that works despite them.</summary>

@@ -39,7 +39,7 @@ internal static class DoctorView
 
         var subject = report.Nodes is [var only] ? only.Node : $"{report.Nodes.Count} nodes";
         var causes = report.Findings.Where(finding => !HasLine(finding, report)).ToList();
-        // Checks that could not run or do not apply are no evidence that all is well.
+        // Print the short all-clear only if at least one check passed. Checks that could not run or do not apply prove nothing.
         if (brief && causes.Count == 0 && report is { Passed: > 0, Warnings: 0, Failed: 0, Unknown: 0 })
         {
             var checks = report.Passed == 1 ? "1 check" : $"{report.Passed} checks";

@@ -15,7 +15,8 @@ internal static class EvidenceView
     private const int Column = 7;
 
     /// <summary>
-    /// The rows left on a 24-row screen after the headline, eight criteria, blank lines, simulation notices and the prompt.
+    /// The rows available for failed or unknown criteria on a 24-row screen. The other rows hold the headline, the eight success criteria,
+    /// blank lines, simulation notices and the prompt.
     /// </summary>
     private const int BriefRows = 9;
 
@@ -126,7 +127,10 @@ internal static class EvidenceView
     public static IEnumerable<EvidenceLine> NotMeasured(EvidenceReport report) =>
         report.Lines.IntersectBy(report.NotMeasured, line => line.Id);
 
-    /// <summary>Returns a proof's value, marked "only configured" if the criterion as a whole has stronger evidence.</summary>
+    /// <summary>
+    /// Returns the text of one piece of evidence. It is prefixed with "only configured" if it shows only configuration, while the criterion
+    /// has stronger evidence too.
+    /// </summary>
     public static string Describe(Proof proof, EvidenceLine line) =>
         proof.Configured && !line.Configured ? $"only configured: {proof.Value}" : proof.Value;
 

@@ -20,7 +20,7 @@ internal static class FindingsView
         WriteAll(console, "problem", plan.Problems.Where(problem => !IsInWarning(plan, problem)));
     }
 
-    /// <summary>True if a warning states the same problem of etcd, together with its fix.</summary>
+    /// <summary>True for an etcd problem that one of the plan's warnings already reports together with its fix.</summary>
     public static bool IsInWarning(Plan plan, UnmetVerification problem) =>
         problem.Phase == PhaseIds.Etcd
         && plan.ConditionWarnings.Any(warning => warning.Text.Contains(problem.Found, StringComparison.Ordinal));

@@ -22,8 +22,8 @@ internal static class StatusView
 
         if (status.Bootstrapped)
         {
-            // Show the per-node policy modes if the cluster's policies were read or the spec gives a node a host policy. Otherwise the row
-            // above already reports them as unknown.
+            // Show the per-node policy modes only if the cluster's policies could be read or the spec gives a node a host policy. Otherwise
+            // the policies row already says that they are unknown.
             if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
             {
                 WritePolicyModes();
@@ -100,8 +100,8 @@ internal static class StatusView
                 var off = groups.Count == 1 ? "off" : $"off on {names}";
                 var unwanted = isActive ? $"off in the spec, but active on {names}" : off;
                 Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
-                // Print no details for a filter whose state is unknown, or that is enabled but missing. The findings at the end explain it,
-                // with a fix that considers the rest of the cluster.
+                // Skip a filter whose state is unknown, or that is enabled but missing. The findings at the end of the output explain these
+                // cases and suggest a fix.
                 if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))
                 {
                     // Suggest the filter's fix only if the cluster matches the spec. Otherwise it may fail, for example while a node is

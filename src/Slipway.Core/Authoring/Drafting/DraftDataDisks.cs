@@ -20,7 +20,7 @@ internal static class DraftDataDisks
             var holder = seen.Disks.FirstOrDefault(other => other.Holds(volume));
             if (holder is not null && !seen.IsBlank)
             {
-                // On a running node, the volume belongs to another workload.
+                // Skip this volume: on a running node, an existing volume with this name belongs to another workload.
                 continue;
             }
 

@@ -34,14 +34,14 @@ internal sealed record DraftImage
     {
         var boot = node.Detail.BootedImage ?? new BootObservation();
         var firmware = node.Observation.Links.SelectMany(link => NicDriver.Find(link.Driver)?.Extensions ?? []).ToList();
-        // Slipway adds the XDP filter extension itself. A machine reports extensions without their vendor, but an image factory serves only
-        // official extensions.
+        // Skip the XDP filter extension, which Slipway adds itself. A machine reports extension names without a vendor; for an image
+        // factory's image, the vendor is siderolabs, because a factory serves only official extensions.
         var names = boot.Extensions.Select(extension => extension.Name).Where(name => name != FilterExtension.Name).ToList();
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];
 
-        // Do not filter out the firmware's arguments: the list of those may really be the boot loader's command line, and repeating a
-        // firmware argument is harmless.
+        // Keep the kernel arguments that are attributed to the firmware, because they may really come from the boot loader. Repeating a
+        // real firmware argument is harmless.
         var added = ImageLosses.FindAddedArguments(boot with { FirmwareArguments = [] }).ToList();
         // The spec uses the current NIC names, so keep net.ifnames even if it came from the boot loader.
         var naming = added.Where(word => word.StartsWith("net.ifnames=", StringComparison.Ordinal));

@@ -29,7 +29,7 @@ internal static class DraftInterfaces
         WriteServers(lines, machine, main);
     }
 
-    /// <summary>Writes the networks for the cluster's own traffic where Talos could otherwise choose an address on another link.</summary>
+    /// <summary>Writes network.privateCIDRs if Talos could otherwise choose an address on the wrong link for cluster traffic.</summary>
     public static void WritePrivateRanges(CommentedYamlBuilder lines, IReadOnlyList<DraftNetwork> machines)
     {
         if (machines.Any(machine => machine.NeedsPrivateCidrs) && machines.All(machine => DraftNetwork.Ipv4(machine.Cluster) is not null))

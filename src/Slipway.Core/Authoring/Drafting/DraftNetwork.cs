@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>The links that a draft names for one machine.</summary>
+/// <summary>The network links that a drafted spec uses for one machine.</summary>
 /// <param name="Main">The main link; null if the machine's facts do not identify it. A wrong guess would disconnect the node.</param>
 /// <param name="Second">A further link with an address, if any.</param>
 internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLink? Second)
@@ -19,7 +19,9 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
     /// <summary>True if the machine's lowest address, which Talos prefers, is not on <see cref="Main"/>.</summary>
     private bool HasLowerAddressElsewhere { get; init; }
 
-    /// <summary>Uses the second network only when all machines reach each other on it.</summary>
+    /// <summary>
+    /// Chooses each machine's links. A second link becomes the private network only if all machines can reach each other on it.
+    /// </summary>
     /// <param name="others">The nodes already in the spec. New nodes use a private network only if one of these does.</param>
     public static IReadOnlyList<DraftNetwork> Choose(IReadOnlyList<DraftNode> nodes, IReadOnlyCollection<NodeSpec> others)
     {
@@ -47,7 +49,7 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
     public IReadOnlyList<Cidr> StaticAddresses(NetworkLink link)
     {
         var own = link.Addresses.Where(address => Node.Detail.StaticAddresses.Contains($"{address}")).ToList();
-        // An interface of the spec has DHCP or static addresses, not both.
+        // A spec interface uses either DHCP or static addresses, so return none if the link's first IPv4 address is dynamic.
         return Ipv4(link) is { } first && !own.Contains(first) ? [] : own;
     }
 

@@ -178,7 +178,7 @@ internal static class DraftNodes
     private static string DescribeModel(DiskObservation disk) =>
         disk.Members.Count > 0 ? $"an array on {string.Join(" and ", disk.Members)}" : disk.Model ?? "model unknown";
 
-    /// <summary>Proposes disks for a validator's data, each by its serial number or WWID.</summary>
+    /// <summary>Proposes disks for a validator's data, each identified by its serial number or WWID.</summary>
     public static List<((string Key, string Value) Mark, string Volume)> ProposeDataDisks(DraftNode node, HardwareIdentifiers marks) =>
         [.. DraftDataDisks.Assign(node.Observation, marks).Select(volume => (marks.Find(volume.Value)!.Value, volume.Key))];
 

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>The validator of a draft that must be deployable unedited.</summary>
+/// <summary>The validator settings for a drafted spec. A draft with a validator must be deployable without edits.</summary>
 internal sealed record DraftValidator(string Image, PublicCluster Cluster, string VoteAccount, IReadOnlyList<string> Arguments)
 {
     /// <summary>Chooses two workers: the first holder of the staked identity, and its spare.</summary>

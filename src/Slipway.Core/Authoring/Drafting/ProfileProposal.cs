@@ -46,8 +46,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             return null;
         }
 
-        // Two NUMA nodes usually mean two sockets with a slow interconnect. More nodes are subdivisions of a socket, each with little
-        // memory.
+        // Keep the validator on one NUMA node only if there are exactly two, which usually means two sockets with a slow interconnect. More
+        // NUMA nodes are subdivisions of a socket, each with too little memory.
         if (node.NumaNodes.Count == 2 && Divide(firstNode, share: 2) is { ValidatorThreads: >= ValidatorHardware.MinThreads } socket)
         {
             return socket with { NumaNode = 0 };
@@ -115,7 +115,10 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         }
     }
 
-    /// <returns>Null if the client needs no huge pages, or if they could use more than half of the memory. 'validate' then warns.</returns>
+    /// <returns>
+    /// Null if the client needs no huge pages, or if they could use more than half of the memory. In the second case, 'validate' warns
+    /// about the missing pages.
+    /// </returns>
     private HugePagesSpec? ProposeHugePages(ValidatorClient client, long? memoryMib)
     {
         if (ClientBuild.ForClient(client).HugePages is not { } needed)

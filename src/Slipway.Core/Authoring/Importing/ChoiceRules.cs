@@ -2,7 +2,7 @@ using Slipway.Core.Spec.Drafting;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>Finds the choices on the command line of 'import' that do not fit the running cluster.</summary>
+/// <summary>Finds the 'import' options that conflict with the running cluster.</summary>
 internal static class ChoiceRules
 {
     public static IEnumerable<Diagnostic> Check(LiveCluster cluster, DraftChoices choices) =>

@@ -138,7 +138,7 @@ public static class ClusterImport
     {
         var result = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
         var spec = result.Spec ?? throw new BadInputException(result.Findings);
-        // With its patches, each node will have the network that it has now.
+        // Use each node's running network as its final network, because the imported patches will reproduce it.
         return spec with { Nodes = [.. spec.Nodes.Zip(cluster.Nodes, (stanza, node) => stanza with { FinalNetwork = node.Network })] };
     }
 
@@ -162,8 +162,8 @@ public static class ClusterImport
     /// <summary>Uses the spec keys for links and for the virtual IP if they are valid and reduce the need for config patches.</summary>
     private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, ImportedSpecBuilder tree, SpecChoices choices)
     {
-        // Slipway's host policy allows DHCP on a validator node that has no 'interface' key, regardless of its patches. The running policy
-        // allows DHCP, so omit the key to leave that policy unchanged.
+        // Without an 'interface' key, Slipway's host policy allows DHCP on a validator node. If the running policy allows DHCP although no
+        // validator node uses it, omit that key so that the policy stays unchanged.
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
         if (new LivePolicies(cluster.Cluster).AllowsDhcp && !validators.Exists(node => node.Network.Links.Any(link => link.UsesDhcp)))
         {

@@ -27,8 +27,8 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
     public YamlNode Root => field ??= YamlText.Load("draft", SpecWriter.Write(Draft), new List<Diagnostic>())[0];
 
     /// <summary>
-    /// Adds the operator's choices to the spec of the running cluster. The patches were generated before this step, so they do not undo the
-    /// choices.
+    /// Adds the settings from the 'import' options to the spec of the running cluster. Call this after generating the config patches, or
+    /// the patches would undo these settings.
     /// </summary>
     public void AddChoices(YamlMappingNode spec)
     {
@@ -129,7 +129,7 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
         validator.Put("nodes", YamlBuilder.Texts(DraftValidator.ChooseNodes(Draft.Nodes).Select(node => node.Observation.Name)));
         if (spec.FindPath("policies.enabled").Text() == "false" || spec.FindPath("policies.audit").Text() != "false")
         {
-            // The RPC listens only on loopback until policies are enforced.
+            // Omit the RPC Service, because the RPC listens only on loopback until network policies are enforced.
             validator.Put("rpcService", null);
         }
 

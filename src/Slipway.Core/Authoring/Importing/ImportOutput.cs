@@ -104,7 +104,7 @@ internal sealed class ImportOutput
         // The name comes from an untrusted file or machine, so prevent path traversal.
         var stem = string.Concat(name.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' ? letter : '-'));
         var path = Locate(stem);
-        // A node may have the name of a group, such as worker.
+        // Add a number if the file name is taken, which happens when a node is named like a patch group, such as 'worker'.
         for (var number = 2; Files.TryGetValue(path, out var other) && other.Reveal() != content; number++)
         {
             path = Locate($"{stem}.{number}");

@@ -49,7 +49,9 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     }
 
     /// <summary>Reports the settings that the patches cannot or must not keep.</summary>
-    /// <returns>The node's own patches, plus a task for the operator if no config can be rendered with them.</returns>
+    /// <returns>
+    /// The node-specific patches. If no config can be rendered with them, includes a placeholder patch that the operator must complete.
+    /// </returns>
     public IReadOnlyList<Sensitive> Check(
         LiveNode node,
         IReadOnlyList<Sensitive> shared,

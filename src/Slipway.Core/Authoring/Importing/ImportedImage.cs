@@ -58,8 +58,8 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
     }
 
     /// <summary>
-    /// Removes Sidero Labs' installers from the selected nodes, so that 'up' builds installers with the XDP filter for them. The spec lists
-    /// the contents of the removed installers already.
+    /// Removes Sidero Labs' installer references from the selected nodes, so that 'up' builds installers with the XDP filter for them.
+    /// Nothing is lost, because the spec already lists the contents of those installers.
     /// </summary>
     public static void RemovePublicInstallers(YamlMappingNode spec, Func<YamlMappingNode, bool> isSelected)
     {
@@ -96,8 +96,9 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
     /// <param name="allSecureBoot">True if the spec sets talos.secureBoot.</param>
     public YamlMappingNode? Write(string? ownVersion, bool allSecureBoot = false)
     {
-        // A node with neither a named installer nor the XDP filter uses the default installer, and listing its contents would select a
-        // different image. Contents that the spec cannot express are omitted; an upgrade that would lose them is refused.
+        // List the image's contents only for a node with a named installer or the XDP filter. Other nodes use the default installer, and a
+        // list would select a different image. Contents that the spec cannot express are omitted; an upgrade that would lose them is
+        // refused.
         var content = (Installer is null && !HasFilter ? null : Content) ?? Schematic.Empty;
         var arguments = content.KernelArguments.Where(word =>
             LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)

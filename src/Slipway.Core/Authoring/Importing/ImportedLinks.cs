@@ -48,7 +48,8 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
                 return reached;
             }
 
-            // The link uses DHCP and its default MTU. On a validator's node, naming it would change the filter's settings.
+            // The link uses DHCP and its default MTU. Do not write an 'interface' key for it on a validator node, because that would change
+            // the XDP filter's settings.
             if (!CanAddLinks(node) || ImportedNodes.IsValidator(node) || FindMtu(seen.Name) is null)
             {
                 return null;

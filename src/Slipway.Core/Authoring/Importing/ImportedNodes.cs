@@ -118,7 +118,8 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         };
         if (!listed.IsEmpty && installer == FactoryInstaller(node, listed.Id))
         {
-            // The other keys select the same image. Naming the image would pin the Talos version and the image's contents.
+            // Omit the installer, because the other keys already select the same image. Naming it would pin the Talos version and the
+            // image's contents.
             keys?.Put("installer", null);
         }
 

@@ -147,8 +147,8 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
     private static string StakeNodePath => Layouts.StakeList.NodePath;
 
     /// <summary>
-    /// True if Kubernetes is configured in the v1alpha1 document, as up to Talos 1.13. An upgraded node keeps that format. Patches that
-    /// converted the newer format back would pin every setting of Kubernetes, including its version.
+    /// True if all nodes configure Kubernetes in the v1alpha1 document, as up to Talos 1.13; upgraded nodes keep that format. The spec must
+    /// then keep it too, because patches that converted the newer format back would pin every Kubernetes setting, including the version.
     /// </summary>
     private bool HasClassicConfigs =>
         cluster.Nodes.All(node => node.Read.Find(ConfigDocument.LegacyKind, "cluster.controlPlane") is not null);

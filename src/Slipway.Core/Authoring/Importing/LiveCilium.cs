@@ -6,7 +6,9 @@ namespace Slipway.Core.Importing;
 /// <summary>The effective settings of a Cilium release: its Helm values, with the chart's defaults for the rest.</summary>
 internal sealed class LiveCilium(JsonObject values)
 {
-    /// <summary>The chart's defaults, for a cluster whose values are unknown. Flannel routes and masquerades in the same way.</summary>
+    /// <summary>
+    /// The chart's default settings, used when a cluster's Helm values are unknown. They also match flannel's routing and masquerading.
+    /// </summary>
     public static LiveCilium Defaults => new([]);
 
     public bool IsNative => ChartDefaults.InForce(values, "routingMode") == "native";

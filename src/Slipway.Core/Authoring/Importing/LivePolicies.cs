@@ -40,7 +40,7 @@ internal sealed class LivePolicies
             return YamlBuilder.Map(("enabled", YamlBuilder.False), ("audit", auditSetting));
         }
 
-        // The rule that admits Jupiter's pods has both their labels and the RPC ports.
+        // Find the ingress rule for the Jupiter (swap API) pods, which has both their labels and the validator's RPC ports.
         var jupiterRule = ValidatorIngress().FirstOrDefault(rule => rule.ContainsKey("fromEndpoints") && !IsForDaemon(rule));
         var rpcPorts = jupiterRule is null ? null : Ranges(jupiterRule).FirstOrDefault().Ports;
         var domains = Domains();
@@ -99,8 +99,8 @@ internal sealed class LivePolicies
             .Concat(Texts(rule["fromCIDR"]));
 
     /// <summary>
-    /// Rebuilds the entries of policies.open. An entry's sources come from the policy's first port, because a preset may add ports with
-    /// other sources.
+    /// Rebuilds the entries of policies.open from the running policies. Each entry's sources are read from the rules for its first port
+    /// only, because a preset may add ports with other sources.
     /// </summary>
     private IEnumerable<(string Name, YamlNode? Entry)> Openings()
     {

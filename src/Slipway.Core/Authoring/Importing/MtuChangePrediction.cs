@@ -4,8 +4,8 @@ using Slipway.Core.Spec.Drafting;
 namespace Slipway.Core.Importing;
 
 /// <summary>
-/// Predicts a cluster after its MTU has changed. Importing that prediction puts the new MTU into the spec's keys, and into the patches of
-/// links that the keys cannot describe.
+/// Predicts the cluster's facts after an MTU change. Importing the predicted cluster puts the new MTU into the spec's keys, and into the
+/// patches for links that those keys cannot describe.
 /// </summary>
 internal static class MtuChangePrediction
 {
@@ -45,7 +45,9 @@ internal static class MtuChangePrediction
         return changed;
     }
 
-    /// <summary>Lists the new MTUs of a link and of the links beneath it. The parent of a VLAN may carry larger frames.</summary>
+    /// <summary>
+    /// Lists the new MTUs of a link and of the links beneath it. A VLAN's parent link may have a larger MTU than the VLAN.
+    /// </summary>
     private static Dictionary<string, int> ListMtus(NodeObservation seen, LinkObservation top, int mtu)
     {
         var mtus = new Dictionary<string, int>();
