@@ -47,8 +47,8 @@ public sealed record ConfigChange
     public bool IsMoved { get; init; }
 
     /// <summary>
-    /// The settings that really change, when other settings of this change only move between v1alpha1 and a separate document. Used for
-    /// display; rules read <see cref="IsMoved"/>.
+    /// The settings whose values change, if the rest of this change only moves settings between v1alpha1 and a separate document. For
+    /// display only; decisions use <see cref="IsMoved"/>.
     /// </summary>
     internal IReadOnlyList<ConfigChange>? Unmoved { get; init; }
 

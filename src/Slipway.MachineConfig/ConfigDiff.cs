@@ -58,7 +58,10 @@ public static class ConfigDiff
         return UnmovedSettings.Mark(MovedSettings.Mark(changes));
     }
 
-    /// <summary>Describes an added or removed document, without the keys that its <see cref="ConfigDocument.Label"/> shows.</summary>
+    /// <summary>
+    /// Creates the change for an added or removed document. The value omits the keys that already appear in
+    /// <see cref="ConfigDocument.Label"/>.
+    /// </summary>
     private static ChangedNode Whole(ChangeKind kind, ConfigDocument document)
     {
         var content = new YamlMappingNode(

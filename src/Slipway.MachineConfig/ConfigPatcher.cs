@@ -93,7 +93,10 @@ public static class ConfigPatcher
 
     private static bool HasErrors(List<Diagnostic> findings) => findings.Exists(finding => finding.Severity == Severity.Error);
 
-    /// <summary>Makes a single-document config safe to modify. Other configs need no copy, because JSON patches reject them.</summary>
+    /// <summary>
+    /// Prepares a config for a JSON patch by copying its only document if other nodes share it. A multi-document config needs no copy,
+    /// because JSON patches do not apply to it.
+    /// </summary>
     private static List<ConfigDocument> Owned(List<ConfigDocument> documents, SourceMap sources)
     {
         if (documents is [var only])

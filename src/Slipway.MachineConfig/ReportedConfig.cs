@@ -9,8 +9,8 @@ namespace Slipway.MachineConfig;
 public static class ReportedConfig
 {
     /// <summary>
-    /// The document limit: twenty times the count of a node with many links. Documents are compared one by one, so 100,000 would take a
-    /// minute.
+    /// The maximum number of documents, about twenty times what a node with many links has. The limit keeps comparisons fast: 100,000
+    /// documents would take a minute.
     /// </summary>
     private const int MaxDocuments = 2_000;
 
@@ -39,8 +39,8 @@ public static class ReportedConfig
     }
 
     /// <summary>
-    /// Checks the size limits before a config is sent, because a node with an oversized config could not be planned or rolled back. Typical
-    /// configs are too short to exceed a limit (a value takes at least two characters) and are not parsed again.
+    /// Returns the size limit that a config exceeds, or null. Check this before sending a config, because a node with an oversized config
+    /// cannot be planned or rolled back. A short text cannot exceed a limit, so it is not parsed.
     /// </summary>
     internal static string? FindExcess(string config) =>
         config.Length > MaxMessageBytes / 4 && Encoding.UTF8.GetByteCount(config) > MaxMessageBytes

@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig.Comparing;
 /// <summary>A difference in its redacted form for display, together with its two unredacted values.</summary>
 internal sealed record ChangedNode(ConfigChange Change, YamlNode? Before, YamlNode? After)
 {
-    /// <summary>Decides how much of the values may be shown.</summary>
+    /// <summary>The redaction rule that determines which parts of the two values may be shown.</summary>
     public required FieldRedactionRule Field { get; init; }
 
     /// <summary>The value that was added or removed; null when it was changed.</summary>

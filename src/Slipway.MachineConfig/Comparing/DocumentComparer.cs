@@ -9,8 +9,8 @@ namespace Slipway.MachineConfig.Comparing;
 internal sealed class DocumentComparer(string document, List<ChangedNode> changes)
 {
     /// <summary>
-    /// Sections with unrelated parts, such as registry credentials and mirrors. If such a section is added or removed, each part is
-    /// reported as a separate change.
+    /// The config sections that contain unrelated parts, such as registry credentials and mirrors. If such a section is added or removed,
+    /// each part is reported as a separate change.
     /// </summary>
     private static readonly string[] s_apart = ["machine.network", "machine.registries", "machine.registries.config"];
 

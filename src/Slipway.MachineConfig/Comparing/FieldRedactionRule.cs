@@ -18,10 +18,10 @@ internal readonly record struct FieldRedactionRule(MergeType Type, string Name, 
     /// <summary>The XDP agent's configuration, which Slipway generates. Its only possible secret is the path of an RPC URL.</summary>
     private const string AgentFile = "/usr/local/etc/slipway/xdp.json";
 
-    /// <summary>The root of a document.</summary>
+    /// <summary>Returns the redaction rule for the root of a document of this kind.</summary>
     public static FieldRedactionRule Document(string kind) => new(TalosTypes.Talos.Document(kind), "", IsHidden: false);
 
-    /// <summary>The root of values without types, such as those of a chart.</summary>
+    /// <summary>The redaction rule for the root of untyped YAML, such as Helm chart values.</summary>
     public static FieldRedactionRule Untyped { get; } = new(MergeType.Any, "", IsHidden: false);
 
     public FieldRedactionRule Element() => this with { Type = DecodedValue.Element(Type) };
@@ -150,7 +150,10 @@ internal readonly record struct FieldRedactionRule(MergeType Type, string Name, 
             : Sensitive.Mask;
     }
 
-    /// <summary>The agent's configuration, which is compared setting by setting; null for all other values.</summary>
+    /// <summary>
+    /// Parses the node if it is the XDP agent's config file, so that a diff can compare it setting by setting. Returns null for any other
+    /// value.
+    /// </summary>
     public YamlMappingNode? AgentSettings(YamlNode node) =>
         !IsHidden && Name == AgentFile && node is YamlScalarNode { Value: { } json } ? AgentSettings(json) : null;
 

@@ -57,7 +57,7 @@ internal static class HarmlessFields
     /// <summary>Harmless words that contain one of the secret substrings.</summary>
     private static readonly string[] s_innocentParts = ["passthrough", "bypass", "passive"];
 
-    /// <summary>Keys that sound like secrets and are not.</summary>
+    /// <summary>Keys whose names suggest a secret, but whose values are harmless.</summary>
     private static readonly FrozenSet<string> s_innocent = Split("credentialProviderConfig automountServiceAccountToken");
 
     public static bool IsHarmlessText(string name) => s_texts.Contains(name) || s_maps.Contains(name);

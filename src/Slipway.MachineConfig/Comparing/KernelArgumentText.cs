@@ -53,7 +53,7 @@ public static class KernelArgumentText
         "video"
     );
 
-    /// <param name="argument">Such as <c>isolcpus=6-31</c>.</param>
+    /// <param name="argument">One argument, such as <c>isolcpus=6-31</c>.</param>
     public static string Mask(string argument)
     {
         var separator = argument.IndexOf('=', StringComparison.Ordinal);

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Comparing;
 /// </summary>
 internal static class MovedSettings
 {
-    /// <summary>The minimum length of a distinctive value. Shorter values could match by chance.</summary>
+    /// <summary>The minimum length of a value that is matched without its key. Shorter values could match by chance.</summary>
     private const int Distinct = 8;
 
     public static IReadOnlyList<ChangedNode> Mark(IReadOnlyList<ChangedNode> changes)
@@ -38,7 +38,9 @@ internal static class MovedSettings
         changed is { Node: not null, Change: var change }
         && (change.IsInLegacyDocument ? !change.Path.StartsWith("machine.network", StringComparison.Ordinal) : change.Path.Length == 0);
 
-    /// <summary>Returns the other side of a move: settings removed from v1alpha1 are added to documents, and vice versa.</summary>
+    /// <summary>
+    /// Returns the change that would complete a move. For example, a removal from v1alpha1 pairs with an addition to a separate document.
+    /// </summary>
     public static (bool IsLegacy, ChangeKind Kind) Opposite(ConfigChange change) =>
         (!change.IsInLegacyDocument, change.Kind == ChangeKind.Added ? ChangeKind.Removed : ChangeKind.Added);
 

@@ -60,8 +60,8 @@ internal static partial class SecretText
     }
 
     /// <summary>
-    /// Masks the URLs in a text that is shared with others, such as a log. URLs with an IP address or a local name are calls inside the
-    /// cluster, and keep the plain words of their path.
+    /// Masks the URLs in a text that is shared with others, such as a log. A URL with an IP address or a local name is internal to the
+    /// cluster, so ordinary words in its path are not masked.
     /// </summary>
     public static string MaskUrls(string text) => Url().Replace(text, MaskSharedUrl);
 
@@ -120,7 +120,9 @@ internal static partial class SecretText
     [GeneratedRegex(@"^([a-z][a-z._-]{0,30}|v?\d{1,4}(\.\d{1,4})*)$", RegexOptions.CultureInvariant)]
     private static partial Regex PathWord();
 
-    /// <summary>Values of parameters, whole parameters that are not a word with a value, and the fragment.</summary>
+    /// <summary>
+    /// Matches the parts of a URL to mask: query values, query parameters that are not of the form name=value, and the fragment.
+    /// </summary>
     [GeneratedRegex(@"(?<==)[^&\#]+|(?<=^\?|&)(?![A-Za-z_.-]{1,24}=[^=&\#])[^&\#\w]*\w[^&\#]*|(?<=\#).+", RegexOptions.CultureInvariant)]
     private static partial Regex QueryValue();
 

@@ -103,7 +103,8 @@ internal static class UnmovedSettings
     }
 
     /// <summary>
-    /// Returns a value with enough of its path to distinguish it, identical in both formats; null if the value sets nothing.
+    /// Returns a string that identifies a setting in both v1alpha1 and the newer documents: its value, with its key where needed. Returns
+    /// null for a value that has no effect.
     /// </summary>
     private static string? Identify(string text, string parent, string key) =>
         (parent, key, text) switch

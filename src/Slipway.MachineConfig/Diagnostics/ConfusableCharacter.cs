@@ -19,7 +19,7 @@ internal enum ConfusableKind
 /// <param name="Meant">The ASCII text that was probably intended; empty for an invisible character.</param>
 internal sealed record ConfusableCharacter(char Value, ConfusableKind Kind, string Name, string Meant)
 {
-    // Each letter is followed by the Latin one that it looks like.
+    // Pairs of characters: a Cyrillic letter, then the Latin letter that it resembles.
     private const string Cyrillic =
         "\u0430a\u0441c\u0435e\u0456i\u0458j\u043Eo\u0440p\u0455s\u0445x\u0443y"
         + "\u0410A\u0412B\u0421C\u0415E\u041DH\u0406I\u0408J\u041AK\u041CM\u041EO\u0420P\u0405S\u0422T\u0425X";

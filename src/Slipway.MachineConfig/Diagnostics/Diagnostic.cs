@@ -46,8 +46,8 @@ public sealed record Diagnostic
     public bool IsAdvice { get; init; }
 
     /// <summary>
-    /// The part of the cluster that Slipway must not change while this error exists; other parts can still change. Null when the error
-    /// makes the whole file unusable.
+    /// The scope that this error blocks, such as <c>network</c> or <c>cilium.values</c>. Slipway can still change other parts of the
+    /// cluster. Null when the error makes the whole file unusable.
     /// </summary>
     internal string? Stops { get; init; }
 
@@ -84,7 +84,9 @@ public sealed record Diagnostic
             Path = path,
         };
 
-    /// <summary><c>file:line:col: error: what; expected …; hint: …</c>, the form that editors jump to.</summary>
+    /// <summary>
+    /// Formats the finding as <c>file:line:col: error: what; expected …; hint: …</c>, so that editors can jump to its location.
+    /// </summary>
     public override string ToString()
     {
         var place = Line > 0 ? $"{File}:{Line}:{Column}" : File;

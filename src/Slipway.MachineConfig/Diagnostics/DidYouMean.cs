@@ -1,4 +1,4 @@
-#if XDP_AGENT // The node agent also compiles this file, and tests see both copies.
+#if XDP_AGENT // The XDP agent also compiles this file, and tests reference both copies.
 namespace Slipway.Agent.Configuration;
 
 #else
@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Diagnostics;
 /// <summary>Suggests the known word that is closest to a mistyped word. Case, hyphens and underscores are ignored.</summary>
 public static class DidYouMean
 {
-    /// <summary>Longer words are not treated as typos, which skips the quadratic comparison.</summary>
+    /// <summary>The maximum length of a word that gets a suggestion. The comparison takes quadratic time.</summary>
     private const int Longest = 64;
 
     /// <summary>
@@ -47,7 +47,10 @@ public static class DidYouMean
     private static string Plain(string word) =>
         word.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
 
-    /// <summary>Optimal string alignment distance: insert, delete, replace, swap neighbours.</summary>
+    /// <summary>
+    /// Returns the edit distance (optimal string alignment): the number of insertions, deletions, replacements and swaps of adjacent
+    /// characters.
+    /// </summary>
     private static int Distance(string a, string b)
     {
         var table = new int[a.Length + 1, b.Length + 1];

@@ -86,7 +86,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
                 return;
             }
 
-            // A null key has several spellings, so a lookup by the written spelling would not find it again.
+            // Reject null keys: null has several spellings, so a later lookup by the written text would miss the key.
             if (Scalars.TypeOf(scalar) == YamlScalarKind.Null || !IsPlain(scalar.Tag))
             {
                 Fail(key, IsPlain(scalar.Tag) ? "a key that is null" : "a custom tag");

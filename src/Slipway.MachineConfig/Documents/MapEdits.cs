@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Documents;
 /// </summary>
 internal sealed class MapEdits
 {
-    /// <summary>The key count from which a search per key costs more than copying the map.</summary>
+    /// <summary>The number of keys from which a map is edited in a copy, because searching it for each key would be slower.</summary>
     private const int Many = 50;
 
     private readonly Dictionary<YamlMappingNode, Copy> _copies = new(ReferenceEqualityComparer.Instance);

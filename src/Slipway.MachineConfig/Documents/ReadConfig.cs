@@ -50,8 +50,8 @@ public sealed class ReadConfig
     }
 
     /// <summary>
-    /// True for an unmodified document of this config. Always false if Slipway generated the config, because generated text has no source
-    /// locations.
+    /// True if the document belongs to this config and is unmodified. Always false for a config that Slipway generated, because the check
+    /// relies on source locations, which generated text lacks.
     /// </summary>
     internal bool Has(ConfigDocument document) => Places.Has(document.Root);
 

@@ -4,7 +4,7 @@ using System.Net;
 
 namespace Slipway.MachineConfig.Formats;
 
-/// <summary>An address with a prefix length, IPv4 or IPv6, as in <c>10.0.0.11/24</c>; the network is what its prefix covers.</summary>
+/// <summary>An IPv4 or IPv6 address with a prefix length, such as <c>10.0.0.11/24</c>. The host bits need not be zero.</summary>
 internal sealed record Cidr(IPAddress Address, int Prefix)
 {
     public bool IsIpv6 => Address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6;

@@ -23,7 +23,7 @@ internal static partial class NameFormats
             Hint = text => Try(text.Trim('.').ToLowerInvariant(), candidate => DnsDomain!.IsValid(candidate)),
         };
 
-    /// <summary>Linux: fewer than IFNAMSIZ (16) bytes, no '/', ':' or space (net/core/dev.c, dev_valid_name).</summary>
+    /// <summary>A Linux link name: fewer than IFNAMSIZ (16) bytes, with no '/', ':' or space (net/core/dev.c, dev_valid_name).</summary>
     public static TextFormat LinkName { get; } =
         new(
             "a link name",
@@ -41,7 +41,7 @@ internal static partial class NameFormats
             "bond0"
         );
 
-    /// <summary>Kubernetes: an optional DNS prefix and '/', then at most 63 letters, digits, '-', '_', '.'.</summary>
+    /// <summary>A Kubernetes label key: an optional DNS prefix and '/', then at most 63 letters, digits, '-', '_' or '.'.</summary>
     public static TextFormat LabelKey { get; } =
         new(
             "a label key",
@@ -56,7 +56,7 @@ internal static partial class NameFormats
     public static TextFormat LabelValue { get; } =
         new("a label value", "at most 63 letters, digits, '-', '_', '.', or nothing", $"^({QualifiedName})?$", "edge");
 
-    /// <summary>Talos writes a taint as key: <c>[value:]Effect</c> (machine.nodeTaints, KubeNodeConfig.taints).</summary>
+    /// <summary>The value of an entry in machine.nodeTaints or KubeNodeConfig.taints: <c>[value:]Effect</c>.</summary>
     public static TextFormat Taint { get; } =
         new(
             "a taint",

@@ -11,7 +11,10 @@ namespace Slipway.MachineConfig.Patching;
 /// </summary>
 internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings, MapEdits edits)
 {
-    /// <summary>Parts of the paths that Talos generates for control planes only.</summary>
+    /// <summary>
+    /// Substrings of the config paths that Talos generates only for control planes. Used for a hint when a patch deletes such a path on a
+    /// worker.
+    /// </summary>
     private static readonly string[] s_ofControlPlanes =
     [
         "node.kubernetes.io/exclude-from-external-load-balancers",
@@ -29,7 +32,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
     /// </summary>
     private readonly bool _findsAll = talos.IsAtLeast(1, 12);
 
-    /// <param name="config">All documents, for the hint.</param>
+    /// <param name="config">All documents of the config, used to suggest a fix if the delete fails.</param>
     public void Apply(ConfigDocument document, DeleteSelector selector, IReadOnlyList<ConfigDocument> config)
     {
         var type = TalosTypes.For(ReleaseLine.ForVersion(talos)).Document(document.Kind);
@@ -137,7 +140,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
 
         if (depth + 1 < selector.Path.Count)
         {
-            // Values of extra arguments have no fields of their own.
+            // An extra argument's value is a string or a list of strings, so a path cannot continue below it.
             return type.Form == MergeForm.Arguments
                 ? $"nothing can be deleted below {Step(selector, depth)}"
                 : Delete(type.Form == MergeForm.Any ? type : type.Of, value, selector, depth + 1);

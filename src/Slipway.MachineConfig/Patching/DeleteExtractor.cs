@@ -142,7 +142,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
     }
 
     /// <summary>
-    /// Builds the identity from the document's own fields. Like Talos, this does not check whether the kind supports names.
+    /// Returns the apiVersion, kind and name of the patch document. Like Talos, this does not check whether the kind supports names.
     /// </summary>
     private (string, string, string?)? Identify(YamlNode at, string path)
     {

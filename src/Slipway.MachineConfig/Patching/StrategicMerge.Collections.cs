@@ -27,7 +27,7 @@ internal sealed partial class StrategicMerge
         }
 
         MergeKeys(leftMap, rightMap, (name, before, after) =>
-            // An argument is replaced as a whole. A nil pointer, map or interface value counts as absent.
+            // Use the patch's value unmerged if it is an extra argument, or if the config's value is missing or nil.
             type.Form == MergeForm.Arguments
             || before is null
             || (type.Of.HoldsNil && before.IsNil())

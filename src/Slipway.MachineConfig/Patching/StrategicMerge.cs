@@ -123,7 +123,8 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
     {
         if (right.IsNil())
         {
-            // A non-pointer struct exists on both sides even when omitted, so its zero values are still merged.
+            // In Go, a non-pointer struct exists even if the patch omits it. Its zero values are merged, which can clear fields in the
+            // config.
             if (left is YamlMappingNode present && type.Losing.Count > 0)
             {
                 Struct(type, present, new YamlMappingNode(), path);

@@ -13,10 +13,12 @@ namespace Slipway.MachineConfig.Patching;
 /// </summary>
 internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, SourceMap sources, PatchFindings findings)
 {
-    /// <summary>The document count from which an index is cheaper than searching the config for each document.</summary>
+    /// <summary>
+    /// The number of documents from which an index is built, because searching the config for each document would be slower.
+    /// </summary>
     private const int Many = 50;
 
-    /// <summary>The first line of each document in this patch.</summary>
+    /// <summary>The line number at which each document of this patch starts, by apiVersion, kind and name.</summary>
     private readonly Dictionary<(string, string, string?), int> _lines = [];
 
     private readonly MapEdits _edits = new();

@@ -32,7 +32,7 @@ internal static partial class GoUrl
     [GeneratedRegex("%(?![0-9A-Fa-f]{2})", RegexOptions.CultureInvariant)]
     private static partial Regex BadEscape();
 
-    /// <summary>User, host and port; a port has digits only.</summary>
+    /// <summary>Matches the user, host and port of a URL. The port may contain only digits.</summary>
     [GeneratedRegex(
         @"^([^@ ]*@)?(\[[0-9A-Fa-f:.]+(%25[^\]]+)?\]|[^\[\]: ^{}\\|`]*)(:[0-9]*)?$",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture

@@ -6,10 +6,10 @@ namespace Slipway.MachineConfig.Schema;
 /// </summary>
 internal enum MergeForm
 {
-    /// <summary>Empty text never overrides.</summary>
+    /// <summary>A string. An empty string in a patch never overrides the existing value.</summary>
     Text,
 
-    /// <summary>Zero never overrides.</summary>
+    /// <summary>An integer. Zero in a patch never overrides the existing value.</summary>
     Integer,
 
     /// <summary>A number that may be written in other ways, such as a size with a unit. Zero never overrides.</summary>
@@ -18,10 +18,10 @@ internal enum MergeForm
     /// <summary>A zero duration never overrides.</summary>
     Duration,
 
-    /// <summary>Always overrides, also when absent: an absent boolean is false.</summary>
+    /// <summary>A boolean. The patch always overrides the existing value, because an omitted boolean decodes to false.</summary>
     Boolean,
 
-    /// <summary>The enumeration's first name is zero and never overrides.</summary>
+    /// <summary>An enumeration. Its first name is the zero value, which never overrides the existing value.</summary>
     Enumeration,
 
     /// <summary>Bytes written as text; any value in the patch replaces the existing value.</summary>

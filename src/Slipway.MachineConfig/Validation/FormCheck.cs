@@ -22,7 +22,8 @@ internal static class FormCheck
         };
 
     /// <summary>
-    /// True for an empty map in a struct-backed scalar field, or an empty list in a bytes field. Both decode to the zero value.
+    /// True for a collection that decodes to a scalar field's zero value: an empty map if the field's Go type is a struct, or an empty list
+    /// if the field holds bytes.
     /// </summary>
     public static bool IsNothing(MergeType type, YamlNode node) =>
         node switch

@@ -49,7 +49,8 @@ internal static class OldAndNewFormRule
     {
         if (context.IsGenerated(document.Root))
         {
-            // Talos also rejects admissionControl next to a KubeAuthorizerConfig. Report only the document that the setting has moved to.
+            // One setting can conflict with several documents: admissionControl also conflicts with KubeAuthorizerConfig. Report only the
+            // conflict with the document that replaces the setting.
             if (
                 LegacyFieldMapping.Around(path) is { } place
                 && place.Kind != document.Kind

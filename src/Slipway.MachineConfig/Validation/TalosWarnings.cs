@@ -113,7 +113,7 @@ internal static class TalosWarnings
     {
         foreach (var pattern in verification["rules"].Items.Select(rule => rule["image"]))
         {
-            // A colon before the first slash is a registry's port.
+            // Look for a tag only after the first slash, because an earlier colon introduces the registry's port.
             var parts = pattern.Text.Split('/', 2);
             if (
                 pattern.Text.Contains('@', StringComparison.Ordinal)

@@ -20,7 +20,10 @@ internal sealed class ValidationContext(
 {
     private static readonly ConfigDocument s_nothing = new(new YamlMappingNode(), "", ConfigDocument.LegacyKind, null);
 
-    /// <summary>Masks for values that may be secrets; keyed by node identity, since other nodes may have the same text.</summary>
+    /// <summary>
+    /// The masked text of each value that may be secret. The key is the YAML node instance, because other YAML nodes may have the same
+    /// text.
+    /// </summary>
     private readonly Lazy<Dictionary<object, string>> _masked = new(() =>
         documents
             .SelectMany(document => FieldRedactionRule.Document(document.Kind).Masked(document.Root))

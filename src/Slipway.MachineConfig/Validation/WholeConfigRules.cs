@@ -220,7 +220,8 @@ internal static class WholeConfigRules
     public static void CheckKubeProxy(ValidationContext context)
     {
         var documented = context.Documents.Any(document => document.Kind == "KubeProxyConfig");
-        // If other control plane components have their own documents, KubeProxyConfig was deleted on purpose.
+        // Warn only if other control plane components use separate documents. In that format, a missing KubeProxyConfig means that the user
+        // deleted it.
         var moved = context.Documents.Any(document => document.Kind is "KubeAPIServerConfig" or "KubeControllerManagerConfig");
         if (context.IsControlPlane && moved && !documented && context.Find("cluster.proxy") is null)
         {

@@ -34,7 +34,7 @@ internal sealed class VersionTable
         KnownProduct Read(string name) => new(name, [.. rows[name].Select(ReadLine)]);
     }
 
-    /// <summary>The table of this build.</summary>
+    /// <summary>The version table that is embedded in this build.</summary>
     public static VersionTable Known { get; } = new(EmbeddedTable.Lines("versions.txt"));
 
     /// <summary>The day on which the rows were last compared with their sources.</summary>
@@ -84,7 +84,10 @@ internal sealed class VersionTable
         return Failures.Where(failure => failure.Versions.All(part => used[part.Product] is { } version && part.Range.Holds(version)));
     }
 
-    /// <summary>Finds a failure that is reported on the kernel of this Talos, with any Cilium version.</summary>
+    /// <summary>
+    /// Returns a known failure that affects the Linux kernel of this Talos version, regardless of the Cilium version; null if there is
+    /// none.
+    /// </summary>
     public KnownFailure? FindKernelFailure(ReleaseVersion talos) =>
         AssumeKernel(talos) is { } kernel
             ? Failures.FirstOrDefault(failure => failure.Versions.Any(part => part.Product == Linux && part.Range.Holds(kernel)))
@@ -205,7 +208,9 @@ internal sealed record SolanaVersionRequirement(
 );
 
 /// <summary>Versions that are reported to fail together.</summary>
-/// <param name="Versions">The affected version ranges. The first product is the one to change.</param>
+/// <param name="Versions">
+/// The affected products and their version ranges. To avoid the failure, change the version of the first product.
+/// </param>
 /// <param name="When">An additional condition for the failure; null if the versions alone cause it.</param>
 internal sealed record KnownFailure(
     IReadOnlyList<(string Product, VersionRange Range)> Versions,

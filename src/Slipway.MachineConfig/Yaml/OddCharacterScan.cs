@@ -107,7 +107,9 @@ internal static partial class OddCharacterScan
     [GeneratedRegex(@"^((?<indent>(?> *(- +)*))[^#]*:|(?<indent> *)-) +[|>][-+0-9]{0,2}\s*(#.*)?$", RegexOptions.ExplicitCapture)]
     private static partial Regex BlockHeader();
 
-    /// <param name="IsForeign">The word has a non-ASCII character that is neither punctuation nor an odd character.</param>
+    /// <param name="IsForeign">
+    /// True if the word has a non-ASCII character that is not punctuation, invisible or a look-alike of an ASCII character.
+    /// </param>
     private readonly record struct WordTraits(int Length, bool IsForeign, bool HasAscii)
     {
         public static WordTraits From(string word) =>
@@ -148,5 +150,5 @@ internal static partial class OddCharacterScan
 }
 
 /// <param name="Index">The offset in the whole text.</param>
-/// <param name="Word">The word of the line that has the character.</param>
+/// <param name="Word">The word that contains the character.</param>
 internal readonly record struct ConfusableCharacterLocation(int Index, int Line, int Column, ConfusableCharacter Odd, Match Word);

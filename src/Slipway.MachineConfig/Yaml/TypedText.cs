@@ -13,7 +13,10 @@ public static class TypedText
     public static IReadOnlyList<Diagnostic> FindOddCharacters(string file, string text) =>
         [.. FirstOfWords(OddCharacterScan.Find(text, withTabs: false)).Select(place => Describe(file, place, Severity.Warning))];
 
-    /// <summary>Prepends odd-character warnings to a parser's findings, except for characters that the parser already reports.</summary>
+    /// <summary>
+    /// Prepends warnings about invisible and look-alike characters to a parser's findings, except for characters that the parser already
+    /// reports.
+    /// </summary>
     public static IReadOnlyList<Diagnostic> AddOddCharacters(string file, string text, IReadOnlyList<Diagnostic> findings) =>
         [.. FindOddCharacters(file, text).Where(odd => !findings.Contains(odd with { Severity = Severity.Error })), .. findings];
 
@@ -43,7 +46,8 @@ public static class TypedText
     }
 
     /// <summary>
-    /// Reports the odd characters and tabs that prevent a text from parsing. Empty if the corrected text fails in the same way.
+    /// Reports the invisible characters, look-alike characters and tabs that prevent a text from parsing. Empty if correcting them removes
+    /// none of the errors.
     /// </summary>
     internal static IReadOnlyList<Diagnostic> FindCauses(
         string file,
@@ -89,8 +93,8 @@ public static class TypedText
         };
 
     /// <summary>
-    /// Reports an odd character as an error. The word may be a secret, so it is quoted only if the parser's error already quotes it. The
-    /// corrected word is suggested only if it is valid.
+    /// Reports an invisible or look-alike character as an error. Its word may be a secret, so the word is quoted only if the parser's error
+    /// already quotes it. The corrected word is suggested only if it is valid.
     /// </summary>
     private static Diagnostic Blame(
         string file,

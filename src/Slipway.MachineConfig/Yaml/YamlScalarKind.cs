@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>The type of an unquoted scalar, as YAML 1.2's core schema names them (section 10.3.2); a quoted one is always text.</summary>
+/// <summary>The types of an unquoted scalar in the YAML 1.2 core schema (section 10.3.2). A quoted scalar is always text.</summary>
 internal enum YamlScalarKind
 {
     Text,

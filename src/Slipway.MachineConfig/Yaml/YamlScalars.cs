@@ -12,7 +12,7 @@ internal static partial class YamlScalars
         scalar.Style is ScalarStyle.Plain or ScalarStyle.Any ? KindOf(scalar.Value ?? "") : YamlScalarKind.Text;
 
     /// <summary>
-    /// Returns the YAML 1.2 type, which specs use. It matches go-yaml's type, except for go-yaml's additional number formats.
+    /// Returns the scalar's YAML 1.2 type, which Slipway uses when it reads a spec. go-yaml differs only by accepting more number formats.
     /// </summary>
     /// <param name="plain">Unquoted text.</param>
     public static YamlScalarKind KindOf(string plain) =>

@@ -61,7 +61,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
     private Diagnostic? StartDocument()
     {
-        // Anchors live as long as their document (YAML 1.2, section 3.2.2.2).
+        // An anchor is valid only within its document (YAML 1.2, section 3.2.2.2).
         _anchors.Clear();
         return null;
     }
@@ -89,7 +89,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         }
 
         var anchor = current.Anchor.IsEmpty ? null : current.Anchor.Value;
-        // An anchor that is redefined inside itself stays open until its outermost collection ends.
+        // A nested collection may reuse its parent's anchor name. The name counts as open until the outermost of these collections ends.
         var isOutermost = anchor is not null && _open.Add(anchor);
         _levels.Push(new Level(current is MappingStart, anchor, isOutermost));
         return null;
@@ -293,7 +293,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
         public bool ExpectsKey => isMapping && Children % 2 == 0;
 
-        /// <summary>Keys so far, each with its line and the index of its event.</summary>
+        /// <summary>The keys seen so far in this map, each with its line and the index of its parser event.</summary>
         public Dictionary<string, (int Line, int Event)> Keys => keys ??= new(StringComparer.Ordinal);
     }
 }

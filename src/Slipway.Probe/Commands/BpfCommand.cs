@@ -5,8 +5,8 @@ using Slipway.Core.Probes.Reports;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Sums the run time of all BPF programs on the machine. The kernel collects these statistics only while a file descriptor is open, so they
-/// stop however this command exits.
+/// Sums the run time of all BPF programs on the machine. The kernel collects these statistics only while this command holds a file
+/// descriptor open, so collection stops even if the command is killed.
 /// </summary>
 internal static class BpfCommand
 {

@@ -7,8 +7,8 @@ using Slipway.Probe.Wire;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Commands that test the XDP filter's guard mode. They cause the packet loss that makes the filter start dropping, and act as an unknown
-/// sender that exceeds a rate limit.
+/// Commands that test the XDP filter's guard mode, in which the filter drops floods only once the node loses packets. They cause that
+/// packet loss, and act as an unknown sender that exceeds a rate limit.
 /// </summary>
 internal static class GuardCommands
 {

@@ -8,8 +8,8 @@ using Slipway.Probe.Wire;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// Measures the time to connect and get one response, as a client of a service experiences it. 'latency' uses the echo of 'serve', and
-/// 'rpc' uses a validator.
+/// Measures the time to connect and get one response, as a client of a service experiences it. The 'latency' command connects to the
+/// probe's echo server ('serve'), and the 'rpc' command connects to a validator.
 /// </summary>
 internal static class LatencyCommand
 {

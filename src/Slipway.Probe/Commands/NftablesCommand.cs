@@ -20,7 +20,7 @@ internal static class NftablesCommand
     private const ushort Error = 2;
     private const ushort Done = 3;
 
-    /// <summary>struct nlmsghdr and struct nfgenmsg.</summary>
+    /// <summary>The combined size of struct nlmsghdr and struct nfgenmsg, in bytes.</summary>
     private const int HeaderLength = 16 + 4;
 
     private const ushort TableAttribute = 1;

@@ -6,7 +6,8 @@ using Slipway.Probe.Serving;
 namespace Slipway.Probe.Commands;
 
 /// <summary>
-/// The server for datagram, rate, latency and throughput. Listens on one UDP and TCP port, and responds only to clients with the key.
+/// The server for the 'datagram', 'rate', 'latency' and 'throughput' commands. Listens on one port for both UDP and TCP, and responds only
+/// to clients that send the shared key.
 /// </summary>
 internal static class ServeCommand
 {

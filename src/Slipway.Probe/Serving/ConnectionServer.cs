@@ -10,7 +10,10 @@ internal sealed class ConnectionServer : IDisposable
     private const int MaxStreams = 64;
     private const int Patience = 1000;
 
-    /// <summary>Streams get a longer timeout, because they block no other client and their sender may pause on a busy node.</summary>
+    /// <summary>
+    /// The socket timeout of a throughput stream, in milliseconds. It is longer than for other connections, because a stream blocks no
+    /// other client and its sender may pause on a busy node.
+    /// </summary>
     private const int StreamPatience = 10_000;
 
     private readonly ulong _key;

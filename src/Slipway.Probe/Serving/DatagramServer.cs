@@ -27,7 +27,7 @@ internal sealed class DatagramServer : IDisposable
         }
         catch (SocketException)
         {
-            // Exceeding net.core.rmem_max requires administrator privileges on the node.
+            // SO_RCVBUFFORCE requires administrator privileges. Fall back to the ordinary option, which net.core.rmem_max limits.
             _socket.ReceiveBufferSize = BufferBytes;
         }
 

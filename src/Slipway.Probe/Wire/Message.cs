@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Slipway.Probe.Wire;
 
 /// <summary>
-/// The header of every datagram and connection: the key, the kind and space for two numbers. A response is never longer than its request,
-/// so spoofed requests cannot be used for amplification.
+/// The header of every probe datagram and connection: the shared key, the message kind, and space for two numbers in the response. A
+/// response is never longer than its request, so spoofed requests cannot be used for amplification.
 /// </summary>
 internal static class Message
 {

@@ -51,7 +51,7 @@ internal sealed class NodeAgent : IDisposable
     private readonly string _folder;
     private readonly Process _shell;
 
-    /// <summary>Null while the service is stopped.</summary>
+    /// <summary>When the agent was started; null while it is stopped.</summary>
     private DateTime? _startedAt;
 
     public NodeAgent(AgentProgram program, string folder, IReadOnlyList<string> links, string? config)

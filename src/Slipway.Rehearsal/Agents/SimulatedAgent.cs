@@ -17,7 +17,7 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
     /// <summary>When the process exited. Its last status stays on the node.</summary>
     public DateTimeOffset? EndedAt { get; set; }
 
-    /// <summary>When its stake source last answered.</summary>
+    /// <summary>When the agent's source of stake data last responded.</summary>
     public DateTimeOffset? StakeAt { get; set; }
 
     /// <summary>True once the stake source has listed the node.</summary>
@@ -26,7 +26,7 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
     /// <summary>The stake list that the agent was started with; null if it has none.</summary>
     public string? StakeList { get; init; }
 
-    /// <summary>True for an agent before 0.7.0, which drops no flood without a stake table.</summary>
+    /// <summary>True for an agent older than 0.7.0, which needs a stake table to drop flood traffic.</summary>
     public bool NeedsStakeTable { get; init; }
 
     public bool IsMissingFile => string.IsNullOrEmpty(File) && Finding is null;

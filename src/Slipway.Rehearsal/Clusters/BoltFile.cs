@@ -29,7 +29,7 @@ internal static class BoltFile
         var next = RootPage + 1;
         foreach (var (name, entries) in buckets)
         {
-            // A bucket's first page, and its sequence.
+            // A bucket's value is the ID of its first page, followed by its sequence number.
             root.Add((name, Bytes(writer => Array.ForEach<ulong>([next, 0], writer.Write))));
             data.AddRange(LeafPage(next, 0, entries));
             next = RootPage + 1 + (ulong)(data.Count / Page);
@@ -49,7 +49,8 @@ internal static class BoltFile
     {
         var meta = Bytes(writer =>
         {
-            // Magic, version of the format, page size, flags; root page and its sequence, free list, next page, transaction.
+            // The meta page holds the magic number, format version, page size and flags. Then follow the root bucket's page and sequence
+            // number, the free list's page, the page count and the transaction ID.
             Array.ForEach<uint>([Magic, 2, Page, 0], writer.Write);
             Array.ForEach<ulong>([RootPage, 0, FreeListPage, pages, id], writer.Write);
         });

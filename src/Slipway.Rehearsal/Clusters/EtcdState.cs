@@ -50,7 +50,9 @@ internal sealed class EtcdState
 
     public long RaftIndex { get; set; } = 1000;
 
-    /// <summary>The Kubernetes objects at the time that another cluster replaced this cluster; null until then.</summary>
+    /// <summary>
+    /// The Kubernetes objects of this etcd cluster, saved when the simulated API switched to another etcd cluster; otherwise null.
+    /// </summary>
     public byte[]? Content { get; set; }
 
     /// <summary>

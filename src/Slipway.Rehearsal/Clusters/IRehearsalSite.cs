@@ -5,7 +5,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// Provides separate hosts and a separate Kubernetes for rehearsed machines, instead of loopback addresses and the simulated API.
+/// An environment in which rehearsed machines run on separate hosts with an external Kubernetes, instead of on loopback addresses with the
+/// simulated API.
 /// </summary>
 internal interface IRehearsalSite : IRehearsedKubernetes
 {

@@ -27,7 +27,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     private bool _available;
     private bool _heldAway;
 
-    /// <summary>The snapshot that etcd recovered from, kept until an API server can read it.</summary>
+    /// <summary>The content of the snapshot that etcd recovered from, kept until an API server starts and loads it.</summary>
     private byte[]? _unread;
 
     public string Key => key;
@@ -63,8 +63,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         var etcd = new EtcdState();
         etcd.Members.Add(EtcdMembership.Create(node, content is null ? "etcd-cluster" : ""));
         etcd.Running.Add(node);
-        // The new etcd cluster replaces the current cluster only if no powered-on machine still has the current cluster's data. Otherwise,
-        // waiting nodes keep joining the current cluster.
+        // Switch to the new etcd cluster only if no powered-on machine still has data of the existing cluster. Otherwise, waiting nodes
+        // keep joining the existing cluster.
         if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not NodeApiMode.Away }))
         {
             Serve(etcd, content);
@@ -289,7 +289,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         UpdateAvailability();
     }
 
-    /// <summary>Makes the simulated Kubernetes API, of which there is only one, serve this cluster's data.</summary>
+    /// <summary>Switches the rehearsal's single Kubernetes API to the data of this etcd cluster.</summary>
     private void Serve(EtcdState etcd, byte[]? content)
     {
         _etcd?.Content = _kubernetes?.Snapshot();

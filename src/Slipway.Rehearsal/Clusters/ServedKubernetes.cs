@@ -96,7 +96,7 @@ internal sealed class ServedKubernetes(
 
     public void SetAvailable(bool available)
     {
-        // An outage does not wait in the queue. Otherwise the API could still respond to a request that follows a power cut.
+        // Start an outage immediately instead of only queuing it. Otherwise the API could still respond after a power cut.
         if (!available)
         {
             _api?.Available = false;

@@ -18,7 +18,9 @@ internal sealed class VirtualIps
         new Dictionary<IPAddress, (RehearsedNode Node, string Link)>();
 
     /// <param name="members">Control planes whose etcd works.</param>
-    /// <param name="hasResigned">True for a node that has noticed that its API server is down, which gives it the lowest priority.</param>
+    /// <param name="hasResigned">
+    /// Returns true for a node that has detected that its API server is down. Such a node has the lowest priority.
+    /// </param>
     public void Elect(IEnumerable<RehearsedNode> members, Func<RehearsedNode, bool> hasResigned) =>
         Holders = (
             from node in members

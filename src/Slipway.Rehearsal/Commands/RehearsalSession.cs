@@ -30,7 +30,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
 
     /// <param name="folder">An existing, empty folder.</param>
     /// <param name="own">The user's spec, or null to generate a spec for the rehearsed machines.</param>
-    /// <param name="chart">Overrides the spec's chart.</param>
+    /// <param name="chart">The Cilium chart to use instead of the spec's chart.</param>
     public static async Task<RehearsalSession> StartAsync(
         RehearsalOptions options,
         string folder,

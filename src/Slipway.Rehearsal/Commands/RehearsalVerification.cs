@@ -74,7 +74,7 @@ internal sealed record RehearsalVerification(
             console.Line($"The pods of {workload.Name}: {workload.Ready} of {workload.Desired} ready");
         }
 
-        // The simulated cluster usually ends with this command, so there is nothing to run a next step on.
+        // The simulated cluster usually stops when this command exits, so do not suggest follow-up commands.
         EvidenceView.WriteEnd(console, Evidence with { NextSteps = new Dictionary<string, string>() });
     }
 

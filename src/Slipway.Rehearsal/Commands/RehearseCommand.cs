@@ -84,7 +84,8 @@ internal sealed class RehearseCommand : SlipwayCommand
             context.Output.Redactor.Register(session.Cluster.Secrets);
             if (context.Settings.File is not null)
             {
-                // The operator's own spec has the addresses of real machines, so no suggested command may name it.
+                // The spec that the user passed has the addresses of real machines, so suggested commands must name the rehearsal's spec
+                // instead.
                 context.Output.Commands.SpecFile = SpecOf(session);
             }
 
@@ -158,7 +159,10 @@ internal sealed class RehearseCommand : SlipwayCommand
         );
     }
 
-    /// <summary>Writes the initial secrets. Call this after all validation, because a retry would reject the non-empty folder.</summary>
+    /// <summary>
+    /// Writes the secrets file, if secrets were given. Call this after all validation: if a later check failed, rerunning the command would
+    /// reject the non-empty folder.
+    /// </summary>
     private static void BeginWith(Sensitive? secrets, string folder)
     {
         if (secrets is not null)
@@ -248,8 +252,8 @@ internal sealed class RehearseCommand : SlipwayCommand
     }
 
     /// <summary>
-    /// Runs without notes, because the notes of a failed run refer to its journal and rollback, which are deleted with the temporary
-    /// directory.
+    /// Runs the rehearsal without printing follow-up notes. After a failure, those notes would refer to journal and rollback files that are
+    /// deleted with the temporary directory.
     /// </summary>
     private static async Task<RunReport> RunInTemporaryDirectoryAsync(
         CommandContext context,
@@ -293,7 +297,7 @@ internal sealed class RehearseCommand : SlipwayCommand
 
         session.Host.ServeClientsOn(context.Environment.Time);
         var power = PowerSwitch.ServeAsync(session.Host, session.Folder, cancellationToken);
-        // One line, because scripts wait for it.
+        // Keep this message on one line, because scripts wait for it in the output.
         context.Output.Note(
             context.Get(_options.Blank)
                 ? (FormattableString)$"Blank machines are running; press Ctrl-C to stop. Next, in another terminal: {FirstStep(session)}"
@@ -301,7 +305,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         );
         if (context.Get(_options.Blank) && session.Host.Nodes.Any(machine => machine.Role == NodeRole.Worker))
         {
-            // This is not part of the first command, because building an installer requires Docker or Podman.
+            // The suggested 'init' command omits the XDP filter, because building an installer with it requires Docker or Podman.
             context.Output.Note(
                 $"To include the XDP filter, add --filter guard to 'slipway init'. 'slipway up' then needs Docker or Podman."
             );

@@ -149,12 +149,14 @@ internal sealed class RehearseOptions
             Faults = Faults(context),
             Kinds = [.. (context.Get(_kinds) ?? []).SelectMany(value => value.Split(',')).Select(ReadKind)],
             Filter = true,
-            // If the spec outlives this command, start the filter in observe mode instead of guard mode, because scripts edit that spec.
+            // If the generated spec remains after this command, scripts may edit it, so it sets the XDP filter to observe mode instead of
+            // guard mode.
             GuardsFloods = context.Get(Folder) is null && !context.Get(Keep) && !context.Get(Blank),
             // Omit the gossip ports for blank machines: 'init' writes the ports, and scripts that use the generated spec append a
             // 'policies' key themselves.
             OpensGossip = !context.Get(Blank),
-            // A CPU layout needs kernel arguments in the installer, which gets in the way of editing the spec or trying other images.
+            // Omit the CPU layout if the spec may be edited or other images may be used, because the layout requires specific kernel
+            // arguments in the installer.
             HasCpuLayout =
                 context.Get(Folder) is null
                 && !context.Get(Blank)

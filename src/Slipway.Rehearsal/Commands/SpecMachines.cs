@@ -35,8 +35,8 @@ internal static class SpecMachines
     }
 
     /// <summary>
-    /// Gives the machine's links the spec's MTU if the node has no <c>interface</c>, because such a node relies on DHCP or the platform to
-    /// set it.
+    /// Sets the machine's default MTU to the spec's MTU if the node has no <c>interface</c> setting. Such a node relies on DHCP or the
+    /// platform for its MTU.
     /// </summary>
     private static NodeHardware FitMtu(NodeHardware stock, RenderRequest request) =>
         request.Node.Interface is null ? stock with { DefaultMtu = request.Spec.Network.Mtu } : stock;

@@ -131,7 +131,8 @@ internal sealed class NodeConfig
             .FirstOrDefault();
 
     /// <summary>
-    /// True if control planes get no default taint. With a KubeNodeConfig, Talos adds no taint itself (controllers/k8s/node_taint_spec.go).
+    /// True if control planes do not get the default control-plane taint. If the config has a KubeNodeConfig, Talos never adds that taint
+    /// by itself (controllers/k8s/node_taint_spec.go).
     /// </summary>
     public bool AllowsSchedulingOnControlPlanes =>
         _main.FlagAt("cluster", "allowSchedulingOnControlPlanes") || DocumentsOf("KubeNodeConfig").Any();
@@ -234,7 +235,7 @@ internal sealed class NodeConfig
     public bool InstallReboots =>
         UnattendedInstall is not { } document || (document.TextAt("reboot") is { } said ? said == "true" : InstallImage is not null);
 
-    /// <summary>User sysctls, dots or slashes as written.</summary>
+    /// <summary>The sysctls that the config sets. Keys keep their original dots or slashes.</summary>
     public IReadOnlyDictionary<string, string> Sysctls =>
         Merge(_main.MapAt("machine", "sysctls"), Document("SysctlConfig").MapAt("params"));
 

@@ -7,15 +7,15 @@ namespace Slipway.Rehearsal;
 
 public enum CrashStage
 {
-    /// <summary>The effect is journaled as intended but has not started.</summary>
+    /// <summary>The effect (one change that the run makes) is recorded in the journal as intended, but has not started.</summary>
     Intended,
 
-    /// <summary>The effect is complete but not yet journaled as done.</summary>
+    /// <summary>The effect (one change that the run makes) is complete, but the journal does not record it as done yet.</summary>
     Effected,
 }
 
 /// <summary>The point in a run at which the process crashes, such as <c>intended:3</c> or <c>effected:3</c>.</summary>
-/// <param name="Effect">Number of the effect in the run, from 1.</param>
+/// <param name="Effect">The 1-based number of the journaled change at which the process crashes.</param>
 public sealed record CrashPoint(CrashStage Stage, int Effect)
 {
     /// <summary>The environment variable that sets the crash point.</summary>

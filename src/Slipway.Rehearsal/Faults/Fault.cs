@@ -38,10 +38,10 @@ public sealed record Fault
     /// <summary>For <see cref="FaultKind.File"/>: the file's content, or null to remove the file.</summary>
     public string? Content { get; init; }
 
-    /// <summary>For <see cref="FaultKind.Misconfiguration"/>.</summary>
+    /// <summary>For <see cref="FaultKind.Misconfiguration"/>: the problem to simulate.</summary>
     public Misconfiguration? Misconfiguration { get; init; }
 
-    /// <summary>For <see cref="FaultKind.Lie"/>.</summary>
+    /// <summary>For <see cref="FaultKind.Lie"/>: how the compromised node misbehaves.</summary>
     public Lie? Lie { get; init; }
 
     /// <summary>The ID of the phase whose start activates the fault; null if the fault is active from the beginning.</summary>

@@ -30,7 +30,7 @@ public enum Misconfiguration
     /// <summary>The default NTP server is blocked, so the clock is not synchronized until the config names another server.</summary>
     TimeUnsynced,
 
-    /// <summary>Talos runs from a different disk than the one it was installed on.</summary>
+    /// <summary>The node reports its last disk as the system disk, instead of the disk that Talos was installed on.</summary>
     OtherDisk,
 
     /// <summary>The kubelet runs and is not healthy.</summary>
@@ -120,8 +120,8 @@ public enum Misconfiguration
     HolderHangs,
 
     /// <summary>
-    /// The validator is missing a block that its identity produced when it takes the staked identity. Its replay stalls until it gives up
-    /// that identity.
+    /// When the validator takes over the staked identity, it lacks a block that this identity produced on another node. Its replay stalls
+    /// until it switches to an unstaked identity.
     /// </summary>
     HolderStands,
 

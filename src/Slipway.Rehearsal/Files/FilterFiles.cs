@@ -35,7 +35,10 @@ internal static class FilterFiles
         files[PortLimits.File] = Tables(node, now, agent).ToJsonString() + "\n";
     }
 
-    /// <summary>True if the stake source responds. A list or a remote RPC always does; a loopback RPC needs the node's validator.</summary>
+    /// <summary>
+    /// True if the agent's source of stake data responds. A static list or a remote RPC always responds; an RPC on loopback responds only
+    /// while the node's validator runs.
+    /// </summary>
     private static bool Answers(RehearsedNode node, JsonNode source) =>
         !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc) || !rpc.IsLoopback || node.HasValidator;
 
@@ -144,7 +147,8 @@ internal static class FilterFiles
     }
 
     /// <summary>
-    /// Chooses the attach mode as the agent's AttachPlanner and LinkChainer do. Rehearsed validators never load an XDP program.
+    /// Chooses how the filter attaches to a NIC (XDP, tcx or after another program), as the agent's AttachPlanner and LinkChainer do.
+    /// Rehearsed validators never load an XDP program.
     /// </summary>
     private static (string Attach, string Owner, string Why) Attachment(string slot, string owner) =>
         (slot, owner) switch

@@ -17,7 +17,7 @@ internal static class SysFiles
         files["/sys/firmware/dmi/tables/DMI"] = WriteSmbiosTable(node.Info.Hardware);
         if (node.DefaultEntry is { } entry)
         {
-            // Four bytes of attributes, then UTF-16 with a terminator.
+            // An EFI variable has four bytes of attributes, followed by null-terminated UTF-16 text.
             var value = string.Concat(entry.Select(letter => $"{letter}\0"));
             files["/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f"] = $"\u0007\0\0\0{value}\0\0";
         }
@@ -51,9 +51,9 @@ internal static class SysFiles
     }
 
     /// <summary>
-    /// Simulates mlx5 resetting the XPS masks whenever the queue count changes (mlx5e_set_default_xps_cpumasks). Talos applies channels and
-    /// /sys settings in no fixed order, so the driver may overwrite the configured masks. The simulation always overwrites them. On a
-    /// single-queue NIC, reading the mask fails, and Talos returns no bytes and no error (pkg/chunker/stream).
+    /// Overwrites the NIC's transmit packet steering (XPS) masks, as mlx5 does whenever the queue count changes
+    /// (mlx5e_set_default_xps_cpumasks). On a real node this is a race, because Talos applies channels and /sys settings in no fixed order.
+    /// On a single-queue NIC the mask is unreadable, which Talos returns as an empty file (pkg/chunker/stream).
     /// </summary>
     private static void OverwriteXps(RehearsedNode node, LinkHardware link, IDictionary<string, string> files)
     {

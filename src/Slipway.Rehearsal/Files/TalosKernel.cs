@@ -74,6 +74,6 @@ internal static class TalosKernel
     public static Dictionary<string, string> Sysctls(ReleaseVersion talos) =>
         s_allSysctls.Where(entry => entry.Since <= talos.Minor).ToDictionary(entry => entry.Key, entry => entry.Value);
 
-    /// <summary>The value before Talos changed it; null for a sysctl that Talos leaves alone.</summary>
+    /// <summary>Returns the kernel's default for a sysctl that Talos changes; null for any other sysctl.</summary>
     public static string? Default(string key) => Array.Find(s_allSysctls, entry => entry.Key == key).Default;
 }

@@ -29,7 +29,7 @@ internal sealed record NodeHardware
     /// <summary>True for a machine that boots with BIOS, and therefore with GRUB.</summary>
     public bool Bios { get; init; }
 
-    /// <summary>The firmware starts only a signed system.</summary>
+    /// <summary>True if Secure Boot is enabled, so the firmware boots only signed images.</summary>
     public bool SecureBoot { get; init; }
 
     /// <summary>The Image Factory image that the blank machine boots; null for the default Talos image.</summary>
@@ -43,7 +43,9 @@ internal sealed record NodeHardware
     /// <summary>False for a virtual machine, whose CPUs have no governor.</summary>
     public bool HasCpufreq { get; init; } = true;
 
-    /// <summary>The cores are divided evenly among this many NUMA nodes. The NICs are on the last.</summary>
+    /// <summary>
+    /// The number of NUMA nodes. The cores are divided evenly among them, and the NICs are attached to the last NUMA node.
+    /// </summary>
     public int NumaNodes { get; init; } = 1;
 
     /// <summary>The extension that the NICs' driver needs; null for none.</summary>
@@ -82,7 +84,7 @@ internal sealed record NodeHardware
     /// <summary>Names the NICs as udev does: eth0, eth1 and so on with net.ifnames=0, and by their bus position without it.</summary>
     public NodeHardware RenameNics(bool useKernelNames)
     {
-        // NICs that were named after a user's spec have no predictable name to switch to.
+        // Keep the names if a NIC is always called ethN, as a user's spec may require. Such a NIC has no predictable name.
         if (Links.Any(nic => (nic.AlternativeName ?? nic.Name).StartsWith("eth", StringComparison.Ordinal)))
         {
             return this;
@@ -178,7 +180,7 @@ internal sealed record LinkHardware(string Name, string Mac, string PciAddress, 
     /// <summary>QEMU's NIC, with one queue and no SR-IOV.</summary>
     public bool IsVirtio => Driver == "virtio_net";
 
-    /// <summary>The number of transmit queues, which the channels and an XDP program share.</summary>
+    /// <summary>The number of transmit queues, which the NIC's regular channels share with an XDP program.</summary>
     public int TxQueues { get; init; } = 128;
 }
 
@@ -197,7 +199,7 @@ internal sealed record HostedLink(string Name)
 
     public int? Mtu { get; init; }
 
-    /// <summary>From the lease, or from the boot medium's <c>ip=</c> argument if the link has no lease.</summary>
+    /// <summary>The DNS servers from the DHCP lease, or from the boot medium's <c>ip=</c> argument if the link has no lease.</summary>
     public IReadOnlyList<string> DnsServers { get; init; } = [];
 
     /// <inheritdoc cref="DnsServers"/>

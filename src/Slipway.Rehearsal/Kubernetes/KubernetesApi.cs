@@ -27,7 +27,7 @@ public sealed class KubernetesApi : IAsyncDisposable
         _controlPlane.Nodes.ReadyChanged += (name, isReady) => NodeReadyChanged?.Invoke(name, isReady);
     }
 
-    /// <summary>A node became Ready, or ceased to be; raised on the thread of the controllers.</summary>
+    /// <summary>Raised on the controllers' thread when a node becomes Ready or stops being Ready.</summary>
     public event Action<string, bool>? NodeReadyChanged;
 
     public IPEndPoint EndPoint => _listener.EndPoint;

@@ -20,7 +20,7 @@ public sealed partial class KubernetesStore
     /// <summary>Raised in revision order while <see cref="Gate"/> is held, so handlers must only record the change and return.</summary>
     internal event Action<StoreEvent>? Changed;
 
-    /// <summary>Held for a whole read-modify-write. Re-entrant; nothing is awaited under it.</summary>
+    /// <summary>The lock to hold for a whole read-modify-write. It is re-entrant; do not await while holding it.</summary>
     internal Lock Gate { get; } = new();
 
     internal ResourceRegistry Registry { get; private set; } = ResourceRegistry.BuiltIn;

@@ -31,7 +31,9 @@ public enum LedgerKind
     /// <summary>A Bootstrap call was accepted. etcd has not started until EtcdBootstrapped follows.</summary>
     BootstrapRequested,
 
-    /// <summary>A new etcd cluster began on this node. More than one of these in a cluster is a disaster.</summary>
+    /// <summary>
+    /// A new etcd cluster was bootstrapped on this node. A second such event in one cluster means that etcd has split into two clusters.
+    /// </summary>
     EtcdBootstrapped,
 
     /// <summary>A new etcd cluster was bootstrapped on this node from a snapshot.</summary>

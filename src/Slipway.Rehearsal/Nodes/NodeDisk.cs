@@ -36,7 +36,9 @@ internal sealed record NodeDisk
     /// <summary>The config on the STATE partition. Holds secrets.</summary>
     public string? Config { get; init; }
 
-    /// <summary>Whether there is etcd data: on the partition ETCD where the config has one, else on EPHEMERAL.</summary>
+    /// <summary>
+    /// True if the node has etcd data, which is stored on the ETCD partition if the config defines one, and otherwise on EPHEMERAL.
+    /// </summary>
     public bool EtcdData => Etcd is not null;
 
     /// <summary>

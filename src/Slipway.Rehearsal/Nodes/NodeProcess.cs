@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Nodes;
 /// <param name="Ports">TCP ports that it listens on.</param>
 internal sealed record NodeProcess(int Pid, string Name, string? Namespace, string Id, string Image, DateTimeOffset Started, uint[] Ports)
 {
-    /// <summary>Every process is given the same load: a hundredth of a CPU and 64 MiB.</summary>
+    /// <summary>The fraction of a CPU that every simulated process uses. Each also uses 64 MiB of memory.</summary>
     public const double CpuShare = 0.01;
 
     public const ulong Memory = 64 << 20;

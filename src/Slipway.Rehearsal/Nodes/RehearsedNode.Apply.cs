@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>ApplyConfiguration: the rules of each version, in and outside maintenance.</content>
+/// <content>Handles ApplyConfiguration as each Talos version does, both in maintenance mode and on a configured node.</content>
 internal sealed partial class RehearsedNode
 {
     /// <summary>The default timeout of try mode (Talos constants.ConfigTryTimeout).</summary>
@@ -34,7 +34,7 @@ internal sealed partial class RehearsedNode
     private bool _cutOff;
 
     /// <param name="text">A whole multi-document config.</param>
-    /// <param name="admin">Whether the caller may do this outside maintenance.</param>
+    /// <param name="admin">True if the caller has the admin role, which the call requires outside maintenance mode.</param>
     public ApplyAnswer Apply(string text, ApplyMode mode, bool dryRun, TimeSpan? trial, bool admin)
     {
         lock (_simulation.Gate)
@@ -211,7 +211,8 @@ internal sealed partial class RehearsedNode
         CutOffBy(config);
         _active = config;
         ConfigChanged();
-        // Virtual time does not jump to the try mode timeout, because checking and confirming the config take no virtual time.
+        // The virtual clock must not jump ahead to the try mode timeout, or the config would be reverted before the client can check and
+        // confirm it.
         var boot = _boots;
         _trial = _simulation.ClientsClock?.CreateTimer(_ => RunIf(boot, EndTrial), null, length, Timeout.InfiniteTimeSpan)
             ?? AfterLimit(length, EndTrial);
@@ -234,8 +235,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Makes the node unreachable if the config changes the network and is broken, or a NetworkCutsOff fault is injected. The response to
-    /// the call is still sent.
+    /// Makes the node unreachable if the config changes the network, and either that network is broken or a NetworkCutsOff fault is
+    /// injected. The response to the call is still sent.
     /// </summary>
     private void CutOffBy(NodeConfig config)
     {

@@ -114,7 +114,7 @@ internal sealed partial class RehearsedNode
             throw new SimulatedRpcException(RefusalCode.DeadlineExceeded, "context deadline exceeded");
         }
 
-        // Talos passes the call's deadline to etcd, and returns the error without its code.
+        // Talos passes the call's deadline to etcd, and returns etcd's timeout error with the gRPC code Unknown.
         if (Has(Misconfiguration.SlowEtcd) || etcd.AwaitingQuorum.Contains(this))
         {
             throw new SimulatedRpcException(RefusalCode.Unknown, "context deadline exceeded");

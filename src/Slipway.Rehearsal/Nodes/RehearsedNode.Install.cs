@@ -252,7 +252,7 @@ internal sealed partial class RehearsedNode
     /// </summary>
     private bool CanBeHad(string image) => NodeImage.IdIn(image) is null || SchematicOf(image) is not null;
 
-    /// <summary>Schematic of the image that runs; null when no image factory made it.</summary>
+    /// <summary>The ID and schematic of the running image; null if the image is not from an Image Factory.</summary>
     public (string Id, Schematic Schematic)? BootedSchematic =>
         Booted.Image switch
         {

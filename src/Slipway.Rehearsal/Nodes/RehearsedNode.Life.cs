@@ -49,7 +49,10 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Applies faults that act as soon as they are armed; others wait for their trigger. Runs under the simulation lock.</summary>
+    /// <summary>
+    /// Applies a fault that takes effect immediately. Faults that need a trigger, such as a call, are ignored here. Runs under the
+    /// simulation lock.
+    /// </summary>
     public void InjectFault(FaultKind kind)
     {
         switch (kind)

@@ -315,7 +315,7 @@ internal sealed partial class RehearsedNode
     {
         if (StrikesOnce(Misconfiguration.PowerCutInUpgrade))
         {
-            // The installer removes the fallback boot entry first and changes the default entry last, so only the fallback is lost.
+            // The power cut interrupts the installer after it has removed the fallback boot entry, but before it changes the default entry.
             _disk = _disk with { Previous = null };
             GoDown("power cut", TimeSpan.FromMinutes(1));
             return false;

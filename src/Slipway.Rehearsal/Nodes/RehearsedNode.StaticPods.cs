@@ -115,8 +115,8 @@ internal sealed partial class RehearsedNode
 
         SetPod(pod with { Started = _simulation.Clock.GetUtcNow(), Problem = null });
         Write(LedgerKind.KubernetesPartStarted, $"{name} {StaticPodSettings.VersionOf(StaticPodSettings.Image(name, _active!))}");
-        // The kubelet and Talos keep refreshing the pod's status. Virtual time jumps only to scheduled events, so schedule one for clients
-        // that wait for the pod to reach a minimum age.
+        // Schedule a status refresh, as the kubelet and Talos do periodically. Virtual time advances only to scheduled events, so without
+        // it a client would wait forever for the pod to reach a minimum age.
         After(TimeSpan.FromSeconds(90), () => Changed(ResourceTypes.StaticPodStatus));
         if (name == ApiServer)
         {

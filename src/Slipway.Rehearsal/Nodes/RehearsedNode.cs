@@ -53,7 +53,9 @@ internal sealed partial class RehearsedNode
 
     public NodeApiMode Api { get; private set; } = NodeApiMode.Away;
 
-    /// <summary>Incremented whenever the API server starts or stops. A connection is closed when its generation ends.</summary>
+    /// <summary>
+    /// A counter that increases whenever the node's Talos API starts or stops. Connections that were opened at an earlier value are closed.
+    /// </summary>
     public int ApiGeneration { get; private set; }
 
     public string BootId { get; private set; } = "";
@@ -142,7 +144,8 @@ internal sealed partial class RehearsedNode
     private void Write(LedgerKind kind, string detail = "") => _simulation.Ledger.Write(Info.Name, kind, detail);
 
     /// <summary>
-    /// Updates the node's address. Called whenever Talos loads a config or finds none, which is before the installer is pulled.
+    /// Updates the node's address from its config. Called whenever Talos loads a config or finds none, so the address changes before the
+    /// installer is pulled.
     /// </summary>
     private void TakeAddress()
     {

@@ -94,7 +94,9 @@ internal sealed class SimulationState(
         return cluster;
     }
 
-    /// <summary>Lets nodes that boot with a rotated CA find the cluster that they were in.</summary>
+    /// <summary>
+    /// Associates the cluster key of a rotated CA with the existing cluster, so that nodes that boot with the new CA rejoin it.
+    /// </summary>
     public void AddRotatedKey(string key, RehearsedCluster cluster) => _rotatedKeys[key] = cluster.Key;
 
     /// <summary>

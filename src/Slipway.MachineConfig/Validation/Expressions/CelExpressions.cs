@@ -31,5 +31,5 @@ internal static class CelExpressions
     }
 }
 
-/// <summary>An error in an expression. It is always caught within <see cref="Expressions"/>.</summary>
+/// <summary>An error in a CEL expression. It never escapes the <see cref="Expressions"/> namespace.</summary>
 internal sealed class ExpressionException(string message) : Exception(message);

@@ -5,7 +5,7 @@ namespace Slipway.MachineConfig.Validation.Kinds;
 /// <summary>Validates the pod and service ranges of KubeNetworkConfig, following pkg/machinery/config/types/k8s/network.go.</summary>
 internal static class KubernetesNetworkRules
 {
-    /// <summary>A range with fewer host bits is too small to be usable.</summary>
+    /// <summary>The minimum number of host bits in a range. A smaller range is not usable.</summary>
     private const int MinHostBits = 4;
 
     /// <summary>The maximum host bits of a service range, because kube-apiserver tracks service addresses in a bitmap.</summary>

@@ -22,8 +22,8 @@ internal enum ClientFaults
     Mute = 16,
 
     /// <summary>
-    /// The client is missing a block that its identity produced, so its replay stalls until it gives up the staked identity. It keeps
-    /// voting.
+    /// The client lacks a block that the staked identity produced on another node. Its replay stalls until it switches to an unstaked
+    /// identity, but it keeps voting.
     /// </summary>
     LacksOwnBlock = 32,
 

@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Kubernetes.Containers;
 /// <summary>Splits commands that send several requests to a validator, as show.sh and ask.sh do.</summary>
 internal static class CompoundCommands
 {
-    /// <param name="runOne">Runs a simple command: a single RPC request, a "show" without requests, or any other command.</param>
+    /// <param name="runOne">Runs a command that needs no splitting, such as a single RPC request.</param>
     public static CommandResult Run(IReadOnlyList<string> command, Func<IReadOnlyList<string>, CommandResult> runOne)
     {
         string[] words = [.. command];

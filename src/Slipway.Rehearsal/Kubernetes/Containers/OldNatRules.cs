@@ -3,8 +3,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>The NAT rules that flannel and kube-proxy have left on a node.</summary>
-/// <param name="Iptables">Lines for the table nat of <c>iptables-save</c>.</param>
-/// <param name="Tables">Tables of nftables with NAT chains, which <c>iptables-save</c> does not print.</param>
+/// <param name="Iptables">The rules in the nat table, as <c>iptables-save</c> prints them.</param>
+/// <param name="Tables">The nftables tables that have NAT chains, which <c>iptables-save</c> does not print.</param>
 internal sealed record OldNatRules(string Iptables, IReadOnlyList<string> Tables)
 {
     public static OldNatRules None { get; } = new("", []);

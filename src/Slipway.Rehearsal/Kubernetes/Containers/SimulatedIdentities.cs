@@ -10,9 +10,9 @@ using Slipway.Core.Validators;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Simulates how voting validators handle the staked identity: the scripts in their pods, the cluster's last vote, and each ledger disk's
-/// vote history and holder record. The holder is the node that runs with the staked identity. Like the real client, the simulation accepts
-/// a second holder and a stale vote history. Not thread-safe.
+/// Simulates how voting validators handle the staked identity: the scripts in their pods, the cluster's last vote, and the files on each
+/// ledger disk. These files are the vote history and the holder record, which says whether the node is the holder (runs with the staked
+/// identity). Like the real client, the simulation does not prevent two holders or a stale vote history. Not thread-safe.
 /// </summary>
 /// <param name="harm">Called for anything that would get an identity banned, or make its client panic or stall.</param>
 internal sealed class SimulatedIdentities(Action<string> harm)
@@ -40,7 +40,10 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <summary>Returns how many slots a node's replay is behind the cluster.</summary>
     public Func<string, long> SlotsBehind { get; set; } = _ => 0;
 
-    /// <summary>Lets the holders vote up to this slot, and then starts and stops validators to match the running containers.</summary>
+    /// <summary>
+    /// Lets the validators that have the staked identity vote up to this slot. Then starts and stops validators to match the running
+    /// containers.
+    /// </summary>
     /// <param name="containers">The containers that are running now.</param>
     public void Advance(long slot, IEnumerable<VotingContainer> containers)
     {
@@ -59,7 +62,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     }
 
     /// <summary>
-    /// True if the node's container has not started its client, because its ConfigMap has no term (the counter of identity switches) yet.
+    /// True if the node's container is waiting to start its client until its ConfigMap contains the counter of identity switches (the
+    /// term).
     /// </summary>
     public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
 
@@ -73,10 +77,15 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <returns>Null if no validator has voted with the account yet.</returns>
     public long? FindLastVote(string voteAccount) => _lastVotes.TryGetValue(voteAccount, out var slot) ? slot : null;
 
-    /// <returns>The holder record, or null if the ledger disk has none.</returns>
+    /// <returns>
+    /// The holder record (the file that says whether the node starts with the staked identity), or null if the ledger disk has none.
+    /// </returns>
     public string? ReadRecord(string key) => _ledgers.GetValueOrDefault(key)?.Record;
 
-    /// <summary>Updates a holder record as empty.sh does when it deletes a validator's data.</summary>
+    /// <summary>
+    /// Simulates how empty.sh updates the holder record when it deletes a validator's data. Afterwards, the node does not start with the
+    /// staked identity.
+    /// </summary>
     public void Empty(string key)
     {
         if (!_ledgers.TryGetValue(key, out var ledger))
@@ -171,7 +180,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         return new StepScript(this, client, arguments, input, identity, secretKey).Run();
     }
 
-    /// <returns>True if the record was written.</returns>
+    /// <returns>True if the new holder record was written to the ledger disk.</returns>
     private static bool Kill(Client client, string record)
     {
         var canWrite = !client.Has(ClientFaults.DiskFull | ClientFaults.Locked);
@@ -315,8 +324,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     }
 
     /// <summary>
-    /// One run of an identity switch step that changes the holder record. Each stage returns null to continue, or the result that ends the
-    /// step.
+    /// One run of an identity switch step that changes whether the node starts with the staked identity. Each stage returns null to
+    /// continue, or the result that ends the step.
     /// </summary>
     private sealed class StepScript(
         SimulatedIdentities cluster,
@@ -454,7 +463,9 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         public long StandsAt { get; set; }
 
-        /// <summary>True if the hanging set-identity call is for the staked key; null if no call hangs.</summary>
+        /// <summary>
+        /// The key of the hanging set-identity call: true for the staked key, false for the unstaked key, and null if no call hangs.
+        /// </summary>
         public bool? LateCall { get; set; }
 
         public bool Has(ClientFaults faults) => (Faults & faults) != ClientFaults.None;

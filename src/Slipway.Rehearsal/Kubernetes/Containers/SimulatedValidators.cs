@@ -23,7 +23,7 @@ internal sealed class SimulatedValidators(
 {
     private const long LamportsPerSol = 1_000_000_000;
 
-    /// <summary>250 ms a slot, as on the main cluster in September 2026.</summary>
+    /// <summary>The slot rate at 250 ms per slot, as on mainnet in September 2026.</summary>
     private const double SlotsPerMinute = 240;
 
     private const long Epoch = 7;
@@ -48,7 +48,8 @@ internal sealed class SimulatedValidators(
     private const long RepairedSlots = 36;
 
     /// <summary>
-    /// The seconds after a restart until the RPC listens, the ledger is replayed, and the cluster's newest shreds arrive.
+    /// The startup stages of a validator, in seconds after its restart: the RPC listens, the ledger is replayed, and the cluster's newest
+    /// shreds arrive.
     /// </summary>
     private const double Listens = 10,
         Replayed = 20,
@@ -57,8 +58,8 @@ internal sealed class SimulatedValidators(
     private readonly DateTimeOffset _start = time.GetUtcNow();
 
     /// <summary>
-    /// For each validator, the boot seen at its latest query and the time of the first query in that boot. The time is null for the first
-    /// boot.
+    /// Each validator's current boot number and when a query first saw that boot, which counts as the restart time. The time is null for
+    /// the first boot.
     /// </summary>
     private readonly ConcurrentDictionary<string, (int Boot, DateTimeOffset? Since)> _restarts = [];
 
@@ -158,7 +159,9 @@ internal sealed class SimulatedValidators(
         return own.IsFrozen ? new(124, "", "") : new(0, $"{head}{Answer(JsonNode.Parse(request)!, own, ReadLedger(node, own))}\n", "");
     }
 
-    /// <summary>/proc/net/udp, with the gossip port 8001 where a validator runs.</summary>
+    /// <summary>
+    /// Returns the content of /proc/net/udp. It lists the gossip port 8001 if an injected fault runs a validator on the node.
+    /// </summary>
     private CommandAnswer Sockets(string node) =>
         new(
             0,
@@ -199,8 +202,8 @@ internal sealed class SimulatedValidators(
             return new(slot, seconds < Replayed ? 0 : newest);
         }
 
-        // Before it receives the newest shreds, the client has repaired only a few more slots, and its replay stops at the last repaired
-        // slot.
+        // Until the newest shreds arrive, the client has only a few slots that it fetched through repair. Replay stops at the last of these
+        // slots.
         var repaired = SlotAt(_restarts[node].Since!.Value.AddSeconds(Replayed)) + EpochBegin - (long)BehindAfterReboot + RepairedSlots;
         return new(Math.Min(slot, repaired), repaired);
     }
@@ -368,7 +371,9 @@ internal sealed class SimulatedValidators(
 }
 
 /// <param name="Identity">The identity that the validator currently runs with.</param>
-/// <param name="Staked">The identity of its vote account. For a spare, this differs from the running identity.</param>
+/// <param name="Staked">
+/// The staked identity, which belongs to the validator's vote account. A spare validator runs with a different identity.
+/// </param>
 internal sealed record SimulatedValidatorState(string Identity, string Staked, string VoteAccount)
 {
     /// <summary>The slot of the last vote; null for a vote account that votes continuously.</summary>

@@ -3,10 +3,13 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>Simulates the program of a work pod. It only prints its command, and succeeds unless the command is <c>false</c>.</summary>
+/// <summary>
+/// Simulates the program of a work pod, which runs one command on a stopped validator's disks. The command is not executed, and succeeds
+/// unless it is <c>false</c>.
+/// </summary>
 internal static class SimulatedWork
 {
-    /// <returns>The work pod's command; null for any other pod.</returns>
+    /// <returns>The command, if the pod is a work pod (runs one command on a stopped validator's disks); otherwise null.</returns>
     public static IReadOnlyList<string>? FindCommand(JsonObject pod) =>
         pod.FieldText("spec", "restartPolicy") == "Never"
         && pod.FieldItems("spec", "containers").FirstOrDefault(one => one.FieldText("name") == WorkPod.Container) is { } container

@@ -20,7 +20,7 @@ internal sealed class ValidatorContainers
     private readonly Func<string, CpuManager?> _cpus;
 
     /// <summary>
-    /// The identity simulation, which also serves as the lock. It allows two nodes to run with the same staked identity, because 'slipway
+    /// The simulated identity state, which is also used as the lock. It lets two nodes run with the same staked identity, because 'slipway
     /// status' must be able to detect that.
     /// </summary>
     private readonly SimulatedIdentities _identities;
@@ -73,7 +73,7 @@ internal sealed class ValidatorContainers
         }
     }
 
-    /// <returns>Null for any command other than the steps of a switch, RPC requests and the CPU query.</returns>
+    /// <returns>Null unless the command is an identity switch step, an RPC request or the query for the container's CPUs.</returns>
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
     {
         var node = pod.Text("spec", "nodeName")!;
@@ -120,7 +120,7 @@ internal sealed class ValidatorContainers
         }
     }
 
-    /// <summary>Runs the program of a work pod, and returns its exit code.</summary>
+    /// <summary>Simulates a command that runs on a stopped validator's disks, and returns its exit code.</summary>
     public int Work(IReadOnlyList<string> command)
     {
         if (command is ["bash", "-c", _, DataFolders.ScriptName, var key, ..])
@@ -184,8 +184,8 @@ internal sealed class ValidatorContainers
 
         var keys = SimulatedValidatorState.From(file);
 
-        // Fallback for a pod without a --vote-account public key. A validator from the spec then does not vote, so it reports an unrelated
-        // vote account. Any other validator may pass its vote account as a file, so it keeps the derived account.
+        // The keys to report if the pod passes no public key to --vote-account. A validator that Slipway deployed is then non-voting, so it
+        // gets an unrelated vote account. Any other validator keeps the derived account, because it may pass its vote account as a file.
         var withoutAccount = pod.Text("metadata", "labels", ValidatorManifest.PairLabel) is null
             ? keys
             : SimulatedValidatorState.From("a stranger") with

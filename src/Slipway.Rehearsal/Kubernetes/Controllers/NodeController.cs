@@ -75,7 +75,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     {
         if (Find(name) is { IsUp: false } state)
         {
-            // A machine that returns within the grace period was never marked NotReady, but must still get the ready notification.
+            // Force a new ready notification, even if the machine returned within the grace period and was never marked NotReady.
             state.WasReady = false;
             state.Boot++;
             state.IsUp = true;
@@ -108,7 +108,8 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             queue.Add(this, node, s_networkDelay);
         }
 
-        // Talos retries a rejected update, which succeeds once another client has set the taints.
+        // Reconcile a Node that was deleted, or whose update by Talos was rejected. Talos retries that update, which succeeds once another
+        // client has set the taints.
         if (
             change.StorageKey == BuiltInResources.Nodes.StorageKey
             && (change.Change == StoreChange.Deleted || Find(change.Object.Name) is { IsRefused: true })

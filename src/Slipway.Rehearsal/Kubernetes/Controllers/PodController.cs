@@ -148,7 +148,8 @@ internal sealed class PodController(
         }
         else if (run.IsOnFlannel && App(pod) == "hubble-relay")
         {
-            // Cilium does not manage a pod that got its address from flannel, so the relay reaches no agent (cilium/cilium#13025).
+            // Hubble Relay crashes if its pod got an address from flannel: Cilium does not manage that pod, so it reaches no agent
+            // (cilium/cilium#13025).
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now, PodStatus.CrashLoop));
         }
         else if (now >= run.StartAt)
@@ -308,7 +309,8 @@ internal sealed class PodController(
             );
 
     private Run RunOf(StoredObject pod, SimulatedKubeletState? node) =>
-        // An unknown pod that is already Ready was started before an API server outage.
+        // A pod that this controller has not seen but that is already Ready was started before an API server outage, so treat it as
+        // started.
         _runs.GetOrAdd(pod.Uid, _ => new Run { Boot = node?.Boot ?? 0, IsStarted = Conditions.IsTrue(pod.Json, "Ready") });
 
     private sealed class Run

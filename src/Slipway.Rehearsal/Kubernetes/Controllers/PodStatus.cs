@@ -24,7 +24,7 @@ internal static class PodStatus
         SetContainers(status, pod, isReady: false, isRestart: false, "waiting", new() { ["reason"] = reason, ["message"] = message });
         foreach (var container in status.Items("containerStatuses").Where(_ => reason == CrashLoop))
         {
-            // Start at three restarts, because the first quick restarts are not simulated.
+            // Report three restarts from the start, because the quick restarts that precede CrashLoopBackOff are not simulated.
             container["restartCount"] = 3;
             container["lastState"] = new JsonObject { ["terminated"] = new JsonObject { ["exitCode"] = 1 } };
         }

@@ -32,14 +32,14 @@ internal sealed class SimulatedKubeletState(RehearsedKubelet kubelet, IPAddress 
     /// </summary>
     public bool AwaitsCniPod { get; set; }
 
-    /// <summary>The API server has refused Talos' last update of the Node.</summary>
+    /// <summary>True if the API server rejected Talos' last update of the Node.</summary>
     public bool IsRefused { get; set; }
 
     public DateTimeOffset DownSince { get; set; }
 
-    /// <summary>Pod addresses given out so far.</summary>
+    /// <summary>The number of pod addresses allocated so far, which determines the next address.</summary>
     public int NextPodAddress { get; set; }
 
-    /// <summary>The last readiness that was announced.</summary>
+    /// <summary>The readiness that the last ReadyChanged event reported.</summary>
     public bool WasReady { get; set; }
 }

@@ -136,7 +136,7 @@ internal static class DiscoveryEndpoint
         return row;
     }
 
-    // kubectl drain uses the group of Eviction to detect that it can evict pods instead of deleting them.
+    // Include the subresource's API group, because kubectl drain reads it to detect that it can evict pods instead of deleting them.
     private static JsonObject SubresourceRow(
         ResourceType type,
         (string Name, string Group, string Version, string Kind, string[] Verbs) sub

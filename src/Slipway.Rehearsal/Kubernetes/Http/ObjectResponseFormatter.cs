@@ -11,7 +11,7 @@ internal sealed class ObjectResponseFormatter(ResourceRequest request, TimeProvi
 {
     private readonly ResourceType _type = request.Type;
 
-    /// <summary>One object, as get and watch send it.</summary>
+    /// <summary>Formats a single object for a get response or a watch event.</summary>
     public ReadOnlyMemory<byte> One(StoredObject item) =>
         request.WantsTable ? Table([item], new JsonObject { ["resourceVersion"] = item.Json.Text("metadata", "resourceVersion") }).ToUtf8()
         : request.WantsMetadata ? ObjectTable.MetadataOnly(item.Json).ToUtf8()

@@ -34,7 +34,8 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
             throw ApiException.BadRequest("Upgrade request required");
         }
 
-        // Check this after the upgrade check, because a real API server contacts the kubelet only for a request that can be upgraded.
+        // Check that the pod is running only after the WebSocket check, because a real API server contacts the kubelet only for a valid
+        // WebSocket request.
         pod = Running(request, request.Name);
         await using var channels = await ExecChannels.AcceptAsync(request.Http);
         var answer = await containers.RunAsync(pod, new ContainerCommand(container, words, channels.Input), request.Http.RequestAborted);

@@ -134,7 +134,7 @@ internal static class ProtobufBody
         return json;
     }
 
-    // Go also encodes empty strings, which the JSON form omits.
+    // Reads a string field but skips an empty value, because Go's protobuf encoding includes empty strings and the JSON form omits them.
     private static Field Text(string name) =>
         (json, input) =>
         {

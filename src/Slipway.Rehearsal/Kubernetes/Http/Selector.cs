@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>The <c>labelSelector</c> and <c>fieldSelector</c> of a list or watch, as one test.</summary>
+/// <summary>The combined <c>labelSelector</c> and <c>fieldSelector</c> of a list or watch request.</summary>
 internal sealed partial class Selector
 {
     private readonly List<Func<JsonObject, bool>> _tests = [];

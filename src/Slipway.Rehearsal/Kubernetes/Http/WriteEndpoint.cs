@@ -157,7 +157,9 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
     private static async Task<JsonObject> ReadObjectAsync(HttpContext http) =>
         await ReadBodyAsync(http) as JsonObject ?? throw ApiException.BadRequest("the body must be an object");
 
-    /// <summary>Answers identity and access reviews: every certificate of the cluster's CA may do everything in a rehearsal.</summary>
+    /// <summary>
+    /// Responds to identity and access reviews. In a rehearsal, every client with a certificate from the cluster's CA has all permissions.
+    /// </summary>
     private static JsonObject AnswerReview(JsonObject review, ClaimsPrincipal user)
     {
         review["status"] = review.Text("kind") switch

@@ -111,7 +111,7 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
         {
             var now = steps.Aggregate((JsonNode?)live, FieldPath.Step);
             var then = steps.Aggregate((JsonNode?)config, FieldPath.Step);
-            // Owning a list element itself does not conflict with changes to its content.
+            // For an element of a keyed list, compare only its existence. Its fields have their own owners and are compared separately.
             return !(now is JsonObject && then is JsonObject && steps[^1][0] == 'k') && !JsonNode.DeepEquals(now, then);
         }
 

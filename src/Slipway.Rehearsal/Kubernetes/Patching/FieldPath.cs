@@ -3,7 +3,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Patching;
 
-/// <summary>The steps of a <see cref="FieldSet"/>: how they are written, shown, and followed through an object.</summary>
+/// <summary>Formats and resolves the path segments (steps) of a <see cref="FieldSet"/>, such as <c>f:spec</c>.</summary>
 internal static class FieldPath
 {
     public static string KeyStep(JsonNode? item, IReadOnlyList<string> keys)

@@ -90,7 +90,7 @@ internal sealed class FieldSet
         return new FieldSet(Self && other.Self, both.Children);
     }
 
-    /// <summary>Returns the set without one step, for fields that no manager may own.</summary>
+    /// <summary>Returns the set without the given top-level field. Used for fields that no field manager may own.</summary>
     public FieldSet Without(string step) => Select((name, field) => name == step ? Empty : field);
 
     public FieldSet Within(string step, Func<FieldSet, FieldSet> change) => Select((name, field) => name == step ? change(field) : field);

@@ -59,7 +59,7 @@ internal sealed class ManagedFields
         }
     }
 
-    /// <summary>Forgets fields that the object does not have any more, and managers that are left with none.</summary>
+    /// <summary>Removes the ownership of fields that the object no longer has, and removes managers that then own nothing.</summary>
     public void Limit(FieldSet existing)
     {
         for (var i = 0; i < _entries.Count; i++)

@@ -5,7 +5,7 @@ namespace Slipway.Rehearsal.Kubernetes.Patching;
 /// <summary>JSON merge patch, RFC 7396.</summary>
 internal static class MergePatch
 {
-    /// <summary>Changes <paramref name="target"/> and returns it, or the replacement when the patch is no object.</summary>
+    /// <summary>Patches <paramref name="target"/> in place and returns it. A patch that is not an object replaces the target.</summary>
     public static JsonNode? Apply(JsonNode? target, JsonNode? patch)
     {
         if (patch is not JsonObject changes)

@@ -92,7 +92,7 @@ internal static class BuiltInResources
 
     private static ResourceType WithStatus(this ResourceType type) => type with { HasStatus = true };
 
-    /// <summary>One of the kinds that <c>kubectl get all</c> lists.</summary>
+    /// <summary>Creates a resource type that <c>kubectl get all</c> lists.</summary>
     private static ResourceType InAll(string group, string plural, string kind, params string[] shortNames) =>
         Namespaced(group, "v1", plural, kind, shortNames).WithStatus() with
         {

@@ -30,7 +30,7 @@ internal sealed record ResourceType(string Group, string Version, string Plural,
 
     public bool IsCustom { get; init; }
 
-    /// <summary><c>v1</c>, <c>apps/v1</c></summary>
+    /// <summary>The API group and version, such as <c>v1</c> or <c>apps/v1</c>.</summary>
     public string GroupVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
     /// <summary>The name used in error messages, such as <c>pods</c> or <c>deployments.apps</c>.</summary>

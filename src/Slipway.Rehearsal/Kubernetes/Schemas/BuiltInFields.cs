@@ -1,10 +1,10 @@
 namespace Slipway.Rehearsal.Kubernetes.Schemas;
 
 /// <summary>
-/// Field names of the kinds that charts use most, one type a line: <c>s</c> string, <c>i</c> integer, <c>b</c> boolean, <c>q</c> integer or
-/// string, <c>m</c> map of strings, <c>*</c> anything, <c>[T]</c> atomic list, <c>[T|a,b]</c> list keyed by a and b, <c>[T~a]</c> list that
-/// only strategic merge keys by a, <c>{T}</c> set, <c>...</c> further fields are let through. An indented line continues the one above.
-/// Source: the Kubernetes 1.35 API reference.
+/// The fields of the kinds that charts use most, with one type per line. The notation is: <c>s</c> string, <c>i</c> integer, <c>b</c>
+/// boolean, <c>q</c> integer or string, <c>m</c> map of strings, <c>*</c> anything, <c>[T]</c> atomic list, <c>[T|a,b]</c> list keyed by a
+/// and b, <c>[T~a]</c> list keyed by a in strategic merge patches only, <c>{T}</c> set, <c>...</c> other fields are allowed. An indented
+/// line continues the previous line. Source: the Kubernetes 1.35 API reference.
 /// </summary>
 internal static class BuiltInFields
 {

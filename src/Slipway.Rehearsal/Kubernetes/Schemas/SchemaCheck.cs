@@ -79,7 +79,7 @@ internal static class SchemaCheck
         }
     }
 
-    /// <summary>One cause for every value that the schema refuses.</summary>
+    /// <summary>Returns a Status cause for each value that violates the schema.</summary>
     public static List<StatusCause> Violations(SchemaNode schema, JsonNode? node)
     {
         var causes = new List<StatusCause>();

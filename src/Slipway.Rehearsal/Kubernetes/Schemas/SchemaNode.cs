@@ -28,7 +28,7 @@ internal sealed class SchemaNode
 
     public IReadOnlyDictionary<string, SchemaNode> Properties { get; init; } = new Dictionary<string, SchemaNode>();
 
-    /// <summary>The values of a map; null when only <see cref="Properties"/> are known fields.</summary>
+    /// <summary>The schema of a map's values; null if only the fields in <see cref="Properties"/> are allowed.</summary>
     public SchemaNode? Values { get; init; }
 
     public SchemaNode? Items { get; init; }
@@ -44,7 +44,7 @@ internal sealed class SchemaNode
     /// <summary>A list of distinct scalars.</summary>
     public bool IsSet { get; init; }
 
-    /// <summary>True for an object that is owned as a whole, not field by field.</summary>
+    /// <summary>True if server-side apply gives the whole object one owner, instead of tracking each field.</summary>
     public bool IsAtomic { get; init; }
 
     public bool KeepsUnknown { get; init; }
@@ -65,7 +65,7 @@ internal sealed class SchemaNode
 
     public JsonNode? Default { get; init; }
 
-    /// <summary>The node of a field, or null when the field is not known here.</summary>
+    /// <summary>Returns the schema of a field, or null if the field is unknown.</summary>
     public SchemaNode? Field(string name)
     {
         if (Type == SchemaType.Any)

@@ -18,7 +18,7 @@ internal sealed class ObjectCollection
 
     public SortedDictionary<(string Namespace, string Name), StoredObject> Objects { get; } = new(s_byText);
 
-    /// <summary>Changes up to this revision are forgotten.</summary>
+    /// <summary>The newest revision that was dropped from the history. A watch cannot start from an earlier revision.</summary>
     public long Forgotten { get; private set; }
 
     public void Record(StoreEvent change)

@@ -21,7 +21,7 @@ internal sealed class StoredObject(JsonObject json, long revision)
 
     public bool IsDeleting => Json.Text("metadata", "deletionTimestamp") is not null;
 
-    /// <summary>Serialised once, however many lists and watches send it.</summary>
+    /// <summary>The JSON as UTF-8, cached so that lists and watches do not serialize it again.</summary>
     public byte[] Utf8 => _utf8 ??= Json.ToUtf8();
 }
 
@@ -37,7 +37,7 @@ internal enum StoreChange
 /// <param name="Previous">The state before; null for <see cref="StoreChange.Added"/>.</param>
 internal sealed record StoreEvent(StoreChange Change, string StorageKey, StoredObject Object, StoredObject? Previous);
 
-/// <summary>A subscription to one kind: what was there when it began, then every change in order.</summary>
+/// <summary>A watch on one kind: the objects that existed when it started, followed by every change in order.</summary>
 internal sealed class StoreWatch(IReadOnlyList<StoredObject> initial, long revision, ChannelReader<StoreEvent> changes, Action detach)
     : IDisposable
 {

@@ -179,5 +179,5 @@ internal static class BuiltInColumns
     private static string Listed(IEnumerable<string> words) => string.Join(',', words.DefaultIfEmpty("<none>"));
 }
 
-/// <param name="Priority">Above 0 is shown with <c>-o wide</c> only.</param>
+/// <param name="Priority">The column's priority. A column with a priority above 0 appears only with <c>-o wide</c>.</param>
 internal sealed record TableColumn(string Name, Func<JsonObject, DateTimeOffset, JsonNode?> Cell, string Type = "string", int Priority = 0);

@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Kubernetes.Writing;
 
 internal static partial class Names
 {
-    // The alphabet of apimachinery's generated names: no vowels, nothing that reads as another letter.
+    // The alphabet of apimachinery's generated names, which has no vowels and no digits that resemble them.
     private const string Alphabet = "bcdfghjklmnpqrstvwxz2456789";
 
     public static string Suffix() => RandomNumberGenerator.GetString(Alphabet, 5);

@@ -285,7 +285,7 @@ internal sealed class ObjectWriter(KubernetesStore store, TimeProvider time, Obj
                 ? Math.Max(before, 1)
                 : before + 1;
 
-        // A custom resource may have more than a spec, as Cilium's policies have 'specs'.
+        // Compare all content fields, not only 'spec', because a custom resource may have others, such as 'specs' in Cilium's policies.
         static IEnumerable<string> Content(JsonObject json) =>
             json.Select(field => field.Key).Except(["apiVersion", "kind", "metadata", "status"]);
     }

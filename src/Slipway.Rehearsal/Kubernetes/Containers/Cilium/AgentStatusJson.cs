@@ -12,7 +12,7 @@ internal static class AgentStatusJson
         var masquerades =
             agent.Config("enable-ipv4-masquerade") == "true"
             || (agent.Config("enable-ipv6") == "true" && agent.Config("enable-ipv6-masquerade") == "true");
-        // The agent falls back to legacy host routing whenever netfilter is needed.
+        // The agent falls back to legacy host routing if it needs netfilter, that is, with kube-proxy or with iptables masquerading.
         var routesInEbpf =
             agent.Config("enable-host-legacy-routing") != "true"
             && agent.Config("kube-proxy-replacement") == "true"

@@ -51,7 +51,7 @@ internal sealed class AgentView
         Minor = tag.Split('.') is [_, var minor, ..] && int.TryParse(minor, CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Empty for a Node without a machine.</summary>
+    /// <summary>The network links of the agent's machine; empty if the Node has no simulated machine.</summary>
     public IReadOnlyList<HostLink> Links { get; init; } = [];
 
     public Func<string, DateTimeOffset?> FindInstall { get; init; } = _ => null;
@@ -85,7 +85,7 @@ internal sealed class AgentView
     public long Revision { get; }
 
     /// <summary>
-    /// The revision at which the node's rules were last computed. It does not advance when a policy for other nodes changes.
+    /// The policy revision at which this node's rules were last computed. It does not advance when a policy for other nodes changes.
     /// </summary>
     public long HostRevision { get; }
 

@@ -38,12 +38,11 @@ internal sealed class CiliumAgents(
     private readonly SimulatedConnections _connections = new(store, time, validators.Rpc);
 
     /// <summary>
-    /// The settings checksums for each start of an agent, captured at the first query. A running agent does not pick up later ConfigMap
-    /// changes.
+    /// The checksums of each agent process's settings, cached at the first query. A running agent does not pick up later ConfigMap changes.
     /// </summary>
     private readonly ConcurrentDictionary<string, string> _settingsByStart = new();
 
-    /// <summary>The audit mode of each agent start, which determines whether the agent drops packets.</summary>
+    /// <summary>Whether each agent process started in audit mode, in which policies drop no packets.</summary>
     private readonly ConcurrentDictionary<string, bool> _auditByStart = new();
 
     /// <summary>Returns whether Talos on a node forwards CoreDNS queries to the node's resolver.</summary>
@@ -98,7 +97,9 @@ internal sealed class CiliumAgents(
         return agent;
     }
 
-    /// <summary>Sets a timer that lets the virtual clock advance by the span, because the clock only jumps to pending timers.</summary>
+    /// <summary>
+    /// Lets the virtual clock advance by the given span. This needs a timer, because the clock only jumps to pending timers.
+    /// </summary>
     private void Await(TimeSpan span)
     {
         if (span > TimeSpan.Zero)

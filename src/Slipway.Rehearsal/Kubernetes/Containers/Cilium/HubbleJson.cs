@@ -49,7 +49,8 @@ internal static class HubbleJson
     }
 
     /// <summary>
-    /// Returns the denied flows of the last seconds, as Slipway's script prints them from the flow log. The simulated log is never rotated.
+    /// Returns the flows that were denied in the last <paramref name="seconds"/> seconds, as Slipway's script prints them from the flow
+    /// log. The simulated log is never rotated.
     /// </summary>
     public static string Log(AgentView agent, IEnumerable<EvaluatedConnection> attempts, long seconds) =>
         Observe(agent, attempts, attempt => !attempt.IsAllowed && attempt.Time >= agent.Now.AddSeconds(-seconds))

@@ -4,8 +4,8 @@ using Slipway.Core.Policies;
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
 /// <summary>
-/// Tracks agents that enforce their node's policies while the cluster is in audit mode. A trial ends with a command, a timeout or an agent
-/// restart.
+/// Tracks policy trials, in which one agent temporarily enforces its node's policies while the cluster is in audit mode. A trial ends with
+/// a command, a timeout or an agent restart.
 /// </summary>
 /// <param name="changed">Called when a node's policies start or stop dropping packets.</param>
 internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> changed)
