@@ -33,7 +33,7 @@ public sealed record NetworkMeasurements
 /// <param name="Flood">The result of one sender at its maximum rate.</param>
 /// <param name="Steady">The result at the target rate.</param>
 /// <param name="Receiving">CPU use of the receiving node's BPF programs at the steady rate.</param>
-/// <param name="Sending">CPU use of the sending node's BPF programs, where Cilium may cost more.</param>
+/// <param name="Sending">CPU use of the sending node's BPF programs. Cilium may use more CPU there than on the receiver.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipMeasurements(Measurement Flood, Measurement Steady, Measurement Receiving, Measurement Sending)
 {

@@ -71,7 +71,8 @@ public static class NetworkFigures
             return s_nothing;
         }
 
-        // Failed connections count as the slowest ones, but the probe's percentiles omit them.
+        // Failed connections count as the slowest connections. The probe's percentiles omit them, so a percentile is invalid if too many
+        // failed.
         if (latency.Failed > (latency.Count + latency.Failed) * shareAbove)
         {
             return (null, Describe(latency, realTime: true));

@@ -42,13 +42,13 @@ public sealed record CheckLine
     /// <inheritdoc cref="Verdict.Step"/>
     internal NextStep? Step { get; init; }
 
-    /// <summary>True if a finding in the overall verdict explains this line's cause, so that the operator can skip the line.</summary>
+    /// <summary>True if the cluster verdict already reports the cause of this result, so that the operator can ignore the result.</summary>
     internal bool IsExplained { get; init; }
 
     /// <summary>The check's ID with its subject, such as <c>kernel.sysctl net.core.rmem_max</c>.</summary>
     public string Name => Subject is null ? Check : $"{Check} {Subject}";
 
-    /// <summary>The line of a check that could not run.</summary>
+    /// <summary>Creates the result of a check that could not run.</summary>
     public static CheckLine Unknown(string check, string? reason, string why, string? subject = null) =>
         From(check, why, Verdict.Unknown(reason, subject));
 

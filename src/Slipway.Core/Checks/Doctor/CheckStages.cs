@@ -15,7 +15,7 @@ public enum CheckStages
     /// </summary>
     BlankMachine = 1,
 
-    /// <summary>A run is about to change a node that has a configuration. Problems that the run itself fixes do not belong here.</summary>
+    /// <summary>A run is about to change a configured node. Checks at this stage must not report problems that the run will fix.</summary>
     BeforeChange = 2,
 
     /// <summary>The node is running and is checked outside of a run.</summary>

@@ -17,7 +17,8 @@ public sealed record DoctorReport
     public required IReadOnlyList<NodeCheckup> Nodes { get; init; }
 
     /// <summary>
-    /// The overall verdict: the problems found, worst first. If only selected nodes were checked, it has only their conditions.
+    /// The cluster verdict: the problems found, worst first. If only selected nodes were checked, it lists only the problems of those
+    /// nodes.
     /// </summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings

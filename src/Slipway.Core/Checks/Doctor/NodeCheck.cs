@@ -35,7 +35,9 @@ public abstract class NodeCheck
 
     protected CheckLine Fail(string expected, string got, string fix, string? of = null) => Line(CheckOutcome.Fail, expected, got, fix, of);
 
-    /// <summary>Pass when <paramref name="good"/>, else <paramref name="otherwise"/>.</summary>
+    /// <summary>
+    /// Returns a passing result if <paramref name="good"/> is true; otherwise a result with the outcome <paramref name="otherwise"/>.
+    /// </summary>
     protected CheckLine Result(
         bool good,
         string expected,
@@ -50,7 +52,8 @@ public abstract class NodeCheck
     protected CheckLine Unknown(string reason, string? of = null) => CheckLine.Unknown(Id, reason, Why, of);
 
     /// <summary>
-    /// Returns the result for a file without content: that of <paramref name="absent"/> if the file does not exist, or else unknown.
+    /// Returns the result for a file that could not be read: the result of <paramref name="absent"/> if the file does not exist, otherwise
+    /// an unknown result.
     /// </summary>
     protected CheckLine Unread(string path, FileContent content, Func<CheckLine> absent, string? of = null) =>
         content.IsAbsent ? absent() : Unknown($"{path}: {content.Problem}", of);

@@ -33,7 +33,8 @@ public sealed record NodeSubject
     public int? ConfigChanges { get; init; }
 
     /// <summary>
-    /// True if the node runs a validator or its accompanying RPC node. Without a spec, this is read from the node label that Slipway sets.
+    /// True if the node runs a validator, or the RPC node that accompanies a validator. Without a spec, this is read from the node label
+    /// that Slipway sets.
     /// </summary>
     public bool IsValidator =>
         Spec is null
@@ -76,10 +77,12 @@ public sealed record NodeSubject
     internal IReadOnlyList<LinkObservation> ClusterHops =>
         WithLower(Find(Node.PrivateInterface) ?? Seen.Links.FirstOrDefault(link => link.Name == Intent.Network?.ClusterLink?.Name));
 
-    /// <summary>The NICs at the bottom of <see cref="Hops"/>.</summary>
+    /// <summary>The physical NICs among <see cref="Hops"/>.</summary>
     public IReadOnlyList<LinkObservation> Nics => [.. Hops.Where(link => link.IsPhysical)];
 
-    /// <summary>The NICs of all the node's networks, with those of bonds and VLANs that the spec has yet to create.</summary>
+    /// <summary>
+    /// The NICs of all the node's networks, including the NICs of bonds and VLANs that are in the spec but do not exist yet.
+    /// </summary>
     internal IEnumerable<LinkObservation> UsedNics =>
         Hops.Union(ClusterHops).Union(Seen.Links.Where(IsInSpec)).Where(link => link.IsPhysical);
 
@@ -94,8 +97,8 @@ public sealed record NodeSubject
     internal bool EncryptionNeedsSecureBoot { get; init; }
 
     /// <summary>
-    /// True if the run installs Talos on the machine. A machine that already has Talos on a disk keeps it, and must be able to rejoin its
-    /// cluster.
+    /// True if the run installs Talos on the machine. False if the machine already has Talos on a disk, because it then keeps that
+    /// installation.
     /// </summary>
     internal bool GetsInstalled => !Runs && !Seen.Disks.Any(disk => disk.IsSystemDisk);
 
@@ -107,7 +110,8 @@ public sealed record NodeSubject
     public IReadOnlyList<string>? Folder(string path) => Detail.Folders.GetValueOrDefault(path);
 
     /// <summary>
-    /// Returns the verdict for a file without content: <paramref name="absent"/> if the file does not exist, or else unknown.
+    /// Returns the verdict for a file that could not be read: <paramref name="absent"/> if the file does not exist, otherwise an unknown
+    /// verdict.
     /// </summary>
     internal Verdict Unread(string path, Verdict absent) =>
         File(path).IsAbsent ? absent : Verdict.Unknown($"{path}: {File(path).Problem}", absent.Subject);
@@ -145,7 +149,10 @@ public sealed record NodeSubject
     /// <summary>Returns the command that reboots the node. Slipway's own command requires a spec.</summary>
     internal string SuggestReboot() => Spec is null ? $"talosctl -n {Node.Address} reboot" : $"slipway reboot {Node.Name}";
 
-    /// <summary>The link that has an interface's addresses. The name of a VLAN depends on the form of the config.</summary>
+    /// <summary>
+    /// Finds the link that carries the addresses of an interface in the spec. Both names of a VLAN are tried, because its name depends on
+    /// the config format.
+    /// </summary>
     private LinkObservation? Find(InterfaceSpec? wanted) =>
         Seen.Links.FirstOrDefault(link =>
             wanted?.Vlan is { } vlan

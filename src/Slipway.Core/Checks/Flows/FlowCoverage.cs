@@ -7,7 +7,7 @@ namespace Slipway.Core.Flows;
 /// <summary>How much of the requested time span one node's flows cover. Without this, an empty list of flows proves nothing.</summary>
 /// <param name="Source"><c>log</c> or <c>buffer</c>.</param>
 /// <param name="Seconds">The covered span, counted back from now, without a known gap.</param>
-/// <param name="Discarded">Events that never became flows; null when unknown.</param>
+/// <param name="Discarded">The number of events that were discarded before Hubble recorded them as flows; null if unknown.</param>
 internal sealed record FlowCoverage(string Node, string Source, long Seconds, long? Discarded)
 {
     public const string Log = "log";

@@ -52,7 +52,7 @@ public sealed record FlowSummary
             Port = key.Port,
             Reason = key.Reason,
             IsPolicy = flows.Any(flow => flow.IsPolicy),
-            // The policy's verdict and the drop are two reports of one packet.
+            // A denied packet can appear as both a policy verdict event and a drop event, so count only the most frequent event type.
             Count = flows.CountBy(flow => flow.Event).Max(pair => pair.Value),
             Nodes = [.. flows.Select(flow => flow.Node).Distinct().Order(StringComparer.Ordinal)],
             Addresses = [.. flows.Select(flow => Remote(flow).Address).Distinct().Order(StringComparer.Ordinal)],

@@ -56,10 +56,10 @@ internal static class AddressRefusals
                 );
         }
 
-        // For a node that was not observed, only the spec and Kubernetes have its addresses.
+        // If a node was not observed, its addresses are known only from the spec and from its Kubernetes Node.
         List<string> KnownAddresses(NodeSpec node) => [node.Address, .. observed.Cluster.NodeFor(node)?.InternalAddresses ?? []];
 
-        // True if the node would reach the address over a link whose configured address it does not have yet.
+        // True if the node's route to the address uses a link that does not yet have any of the static addresses that the spec gives it.
         bool Lacks(NodeSpec node, List<string> has, IPAddress address) =>
             desired.Spec.NetworkOf(node).RouteTo(address)?.Link is { Addresses.Count: > 0 } link
             && has.Count > 0

@@ -42,7 +42,8 @@ public static class ChangeRefusals
     }
 
     /// <summary>
-    /// True if a run for selected nodes would give one of them a cluster-wide value that is refused for all control planes.
+    /// True if the refusal concerns a cluster-wide value on all running control planes, and the run would apply a config to any node. A run
+    /// for selected nodes would otherwise spread the refused value to them.
     /// </summary>
     private static bool Spreads(ChangeRefusal refusal, DesiredState desired, ObservedState observed)
     {
@@ -277,7 +278,7 @@ public static class ChangeRefusals
             return null;
         }
 
-        // If another machine has the node's name, the mistake in the spec is the address.
+        // If another machine already has the wanted name, the spec has the wrong address for this node, so do not report a rename.
         return NameRules.FindHolder(node, observed) is null ? NodeRenamed(node, name, wanted) : null;
     }
 

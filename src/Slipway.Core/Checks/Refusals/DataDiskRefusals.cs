@@ -38,8 +38,8 @@ internal static class DataDiskRefusals
     }
 
     /// <summary>
-    /// Refuses a spec whose install disk is not in the machine. A spec from before 'node replace' names the previous machine's disk; if the
-    /// node has no identity, that is the only sign of an outdated spec.
+    /// Refuses a spec whose install disk is not in the machine. A copy of the spec from before 'node replace' still names the previous
+    /// machine's disk. If the node has no 'identity' key, the missing disk is the only sign that the spec is outdated.
     /// </summary>
     private static IEnumerable<ChangeRefusal> CheckInstallDisk(NodeSpec node, NodeObservation seen)
     {

@@ -5,8 +5,8 @@ using Slipway.Core.Fit;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses unsafe changes of the cluster endpoint, which is an address, the issuer of every token and a name in certificates. It may change
-/// only if the new address already reaches this cluster and the old address stays valid.
+/// Refuses unsafe changes of the cluster endpoint. Besides being the API's address, the endpoint is the issuer of every token and a name in
+/// certificates. It may change only if the new address already reaches this cluster and the old address stays valid.
 /// </summary>
 internal static class EndpointRefusals
 {
@@ -176,7 +176,8 @@ internal static class EndpointRefusals
 
     private static NextStep SuggestWorkingEndpoint(ClusterSpec spec, ObservedState observed, string old)
     {
-        // The endpoint often moves to a control plane because the old address is gone, so going back would not help.
+        // Do not suggest reverting to the old endpoint if the new one is a control plane: that change is often made because the old address
+        // is gone.
         var isControlPlane = spec.ControlPlanes.Any(node => NodeEndpoints.IsAddressOf(node, spec.Endpoint));
         if (isControlPlane && NodeEndpoints.FindAlternative(spec, observed) is { } alternative)
         {

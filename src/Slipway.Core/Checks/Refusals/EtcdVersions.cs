@@ -57,7 +57,7 @@ internal static class EtcdVersions
         select $"{node.Name}: cluster.etcd.image names no version, so it is unknown whether the next etcd starts on its data; "
             + "add the tag, as in etcd:v3.6.5@sha256:DIGEST";
 
-    /// <summary>True unless a member is seen to run that minor version, or an older one.</summary>
+    /// <summary>True unless an etcd member is known to run etcd 3.<paramref name="minor"/> or older.</summary>
     public static bool HasMovedPast(int minor, IEnumerable<NodeObservation> members) =>
         !members.Any(other => other is { EtcdMemberId: not null, Talos: { } talos } && FindMinor(other.Config, talos) <= minor);
 

@@ -116,7 +116,8 @@ internal static class FirewallRefusals
         var registered = cluster.NodeFor(node);
         var member = cluster.Etcd?.FirstOrDefault(member => member.Hostname == node.Name);
 
-        // The run that removes one of two dead members must be able to change the firewalls.
+        // Allow cutting off a lost etcd member in a run that is limited to selected steps. Otherwise, with two dead members, removing one
+        // would be refused because of the other.
         var mayCutOffMember = registered is { IsLost: true } && desired.Steps is not null;
         foreach (var address in member?.PeerAddresses ?? [])
         {
@@ -136,7 +137,8 @@ internal static class FirewallRefusals
         {
             var member = cluster.Etcd?.FirstOrDefault(member => member.Hostname == leftover.Name);
 
-            // The run that removes one of two dead members must be able to change the firewalls.
+            // Allow cutting off a lost etcd member in a run that is limited to selected steps. Otherwise, with two dead members, removing
+            // one would be refused because of the other.
             var mayBeCutOff = cluster.LostNodes.Contains(leftover.Name) && (member is null || desired.Steps is not null);
             var step = new NextStep($"the spec lacks {leftover.Name}: use the current spec").Or(leftover.Step, ", or ");
             foreach (var address in cluster.Nodes?.FirstOrDefault(node => node.Name == leftover.Name)?.InternalAddresses ?? [])

@@ -3,8 +3,8 @@ using Slipway.Core.Etcd;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses to configure a machine that runs Talos from memory, which stops the first run of a cluster. If such a machine has already joined
-/// a cluster, it blocks no change, but fails the run's final checks.
+/// Refuses to configure a machine that runs Talos from memory instead of from its disk. This stops the first run of a cluster. If such a
+/// machine has already joined a cluster, it blocks no change, but fails the run's final checks.
 /// </summary>
 internal static class MemoryBootRefusals
 {

@@ -118,7 +118,8 @@ internal static class MtuRefusals
                 return $"set 'mtu: {mtu}' for {link.Name} in the config patches of";
             }
 
-            // An 'interface' key disables default DHCP on all other links, and a bond or VLAN needs more than a name.
+            // Suggest the short form only for a node's single NIC. An 'interface' key disables default DHCP on all other links, and a bond
+            // or VLAN needs more settings than a name.
             return link.IsOnlyNic
                 ? $"add 'interface: {{name: {link.Name}}}' to"
                 : $"describe {link.Name} and any other link in use under 'interface' and 'privateInterface' of";

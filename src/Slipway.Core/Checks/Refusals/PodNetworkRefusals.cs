@@ -112,7 +112,7 @@ internal static class PodNetworkRefusals
         }
         else if (!desired.AllowsPodNetworkOutage || !desired.Concerns(CiliumPlanner.Target))
         {
-            // A run for single nodes would wait for a Cilium that it does not install.
+            // Refuse a run for selected nodes too: it does not install Cilium, so its nodes would wait for Cilium in vain.
             var chosen = desired.Scope is null ? [] : desired.Spec.Nodes.Select(node => node.Name).Where(desired.Concerns);
             yield return new ChangeRefusal(
                 [.. chosen],
@@ -133,7 +133,7 @@ internal static class PodNetworkRefusals
                 + "manifests, and run 'slipway import' again";
         }
 
-        // After an import, the state folder has no kubeconfig yet.
+        // Start with 'slipway kubeconfig', because the state folder has no kubeconfig right after an import.
         var commands = foreign
             .Select(id => $"'kubectl --kubeconfig admin.kubeconfig -n {id.Namespace} delete daemonset {id.Name}'")
             .Prepend("'slipway kubeconfig admin.kubeconfig'");

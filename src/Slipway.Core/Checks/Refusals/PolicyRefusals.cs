@@ -63,8 +63,8 @@ internal static class PolicyRefusals
     }
 
     /// <summary>
-    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restrict Jupiter's DNS names again. It would then wait
-    /// in vain for the Cilium agents, which leave audit mode only on a restart, and restarting them would undo the operator's choice. A run
+    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restore the DNS restrictions on Jupiter's pods, and then
+    /// wait in vain for the Cilium agents to leave audit mode. They do so only on a restart, which would undo the operator's choice. A run
     /// for selected nodes is not affected.
     /// </summary>
     private static ChangeRefusal? SwitchedToAudit(DesiredState desired, ObservedState observed) =>

@@ -79,7 +79,8 @@ internal static class TrustRefusals
 
         ChangeRefusal Key(string message, string hint) => OtherKey(node, message, hint);
 
-        // Once a rotation has reached all control planes, a worker that already accepts the new CA may drop the old CA.
+        // True if the change only completes a CA rotation: all control planes use the new CA, so a worker that already accepts it may drop
+        // the old CA.
         bool FinishesRotation(Func<ConfigCredentials, IReadOnlyList<string>> cas) =>
             !issues
             && cas(before).Contains(cas(after)[0])
@@ -124,7 +125,9 @@ internal static class TrustRefusals
         }
     }
 
-    /// <summary>True if a previous config has a CA that the node has since dropped or no longer issues with.</summary>
+    /// <summary>
+    /// True if restoring the previous config would bring back a CA that the node has dropped, or would change its issuing CA.
+    /// </summary>
     public static bool BringsCaBack(ConfigCredentials live, ConfigCredentials former)
     {
         return Differs(live.TalosCas, former.TalosCas) || Differs(live.KubernetesCas, former.KubernetesCas);

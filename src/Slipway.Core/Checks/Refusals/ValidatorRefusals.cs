@@ -214,8 +214,8 @@ internal static class ValidatorRefusals
             var next = Wanted.Template.Ledger;
             var hasHolder = set.Pair.Voter is not null || set.Pair.Recorded is not null;
 
-            // A stopped validator's holder record cannot be read. Use the pair's switch counter instead, which shows whether any node has
-            // held the staked identity.
+            // The holder record says whether a node holds the staked identity, but it cannot be read on a stopped validator. In that case,
+            // check whether any node has ever held the identity.
             var mayHaveHolder = hasHolder || (member.IsStopped && set.Pair.HasHadHolder);
             if (Validator.VoteAccount is null || ledger == next || !mayHaveHolder)
             {

@@ -9,12 +9,15 @@ internal sealed class AdviceCheck(Func<AdvisedCommand, IReadOnlyList<ChangeRefus
     /// <summary>Creates a check that knows only the refusals in the given plan, which apply to a full 'up'.</summary>
     public static AdviceCheck ForPlan(Plan plan) => new(command => command.IsFullUp ? plan.Refusals : []);
 
-    /// <summary>Returns a check that delegates to <paramref name="other"/> for a full 'up', which may first edit the spec.</summary>
+    /// <summary>
+    /// Returns a check that uses <paramref name="other"/> for a full 'up', and this check for all other commands. A full 'up' needs a
+    /// separate check because it may first edit the spec.
+    /// </summary>
     public AdviceCheck WithFullUpOf(AdviceCheck other) => new(command => (command.IsFullUp ? other : this).FindRefusals(command));
 
     public NextStep Correct(NextStep step) => Correct(step, refused: []);
 
-    /// <param name="refused">The commands whose refusals have led to this step.</param>
+    /// <param name="refused">The commands that were already found to be refused, and whose fixes led to this step.</param>
     private NextStep Correct(NextStep step, IReadOnlyList<AdvisedCommand> refused) => step.Map(option => CorrectOption(option, refused));
 
     private NextStep CorrectOption(NextStep option, IReadOnlyList<AdvisedCommand> refused)
@@ -26,7 +29,7 @@ internal sealed class AdviceCheck(Func<AdvisedCommand, IReadOnlyList<ChangeRefus
 
         if (option.Manual is not null)
         {
-            // Whether the command is accepted after the manual work can only be known afterwards.
+            // The manual step may remove the refusal, which cannot be predicted. Keep the option, but suggest 'status' instead of 'up'.
             return command.IsUp ? option with { Command = AdvisedCommand.Status } : option;
         }
 

@@ -22,7 +22,7 @@ internal sealed record ClusterFinding(FindingKind Kind, string Subject, string P
     [JsonIgnore]
     public bool IsAboutValidator { get; init; }
 
-    /// <summary>True for the cause of an unreachable Kubernetes API, which most other repairs need.</summary>
+    /// <summary>True if this finding is the reason why the Kubernetes API is unreachable. Most other repairs need that API.</summary>
     [JsonIgnore]
     public bool StopsKubernetes { get; init; }
 
@@ -44,7 +44,7 @@ internal enum FindingKind
     /// <summary>etcd is split, has lost its data, or is in the middle of a restore.</summary>
     Etcd,
 
-    /// <summary>Ranks above validator and node findings, which may only be its symptoms.</summary>
+    /// <summary>The cluster has no pod network. This ranks above validator and node findings, which may only be its symptoms.</summary>
     NoNetwork,
     Silent,
     NoKubernetes,

@@ -101,7 +101,9 @@ internal sealed class ClusterVerdict
 
     private IEnumerable<UnmetVerification> UnexplainedProblems => _facts.Pending.Problems.Where(problem => !ExplainsNode(problem.Node));
 
-    /// <summary>True if the plan would generate new secrets, while a node's fix is to restore the previous ones.</summary>
+    /// <summary>
+    /// True if the plan would generate new secrets although the advice for a node is to restore the previous secrets file.
+    /// </summary>
     private bool AwaitsSecretsFile =>
         _facts.Pending.Actions.Any(action => action.Phase == PhaseIds.Secrets)
         && _away.Exists(node => node.Advice?.Step.Options is [{ Manual: ManualStep.RestoreSecrets }, ..]);
@@ -148,8 +150,8 @@ internal sealed class ClusterVerdict
     }
 
     /// <summary>
-    /// Sorts the findings by severity, with prerequisites first. No advice can be followed without the secrets file, and little without an
-    /// API server. A wrong address in the spec and a stale etcd member block the repair of other nodes.
+    /// Sorts the findings by severity, but puts first those that block other fixes: a missing secrets file, an unreachable API server, a
+    /// wrong address in the spec, and a stale etcd member.
     /// </summary>
     private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
         findings

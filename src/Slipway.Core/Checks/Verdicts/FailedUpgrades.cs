@@ -3,7 +3,10 @@ using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Verdicts;
 
-/// <summary>Finds nodes that stay cordoned after an upgrade. They run the spec's image, so no pending change reports them.</summary>
+/// <summary>
+/// Finds nodes that are still cordoned after an upgrade. They already run the spec's image, so the plan has no change that would reveal
+/// them.
+/// </summary>
 internal static class FailedUpgrades
 {
     public static IEnumerable<ClusterFinding> Find(ClusterSpec spec, ObservedState observed)

@@ -4,7 +4,9 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>The input of the criteria: the desired state, and the results of all queries to the cluster.</summary>
+/// <summary>
+/// The input of the criteria that 'slipway verify' checks: the desired state, and the results of all queries to the cluster.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterAnswers
 {

@@ -32,7 +32,7 @@ public sealed record EvidenceLine
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EvidenceOutcome
 {
-    /// <summary>The spec does not require the criterion, this cluster cannot demonstrate it, or it was skipped.</summary>
+    /// <summary>The spec does not require the criterion, the criterion cannot be tested in this cluster, or its test was skipped.</summary>
     NotApplicable,
 
     /// <summary>The observed state meets the requirement.</summary>

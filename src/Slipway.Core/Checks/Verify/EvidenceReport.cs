@@ -20,7 +20,7 @@ public sealed record EvidenceReport
     /// <summary>The result in one sentence.</summary>
     public string Headline => Summarize(DescribeGap());
 
-    /// <summary>The headline of the brief report. It counts only the eight success criteria, because that report shows no others.</summary>
+    /// <summary>The headline of the brief report, which shows and counts only the summary criteria in <see cref="Success"/>.</summary>
     internal string BriefHeadline => Summarize(DescribeBriefGap());
 
     /// <summary>The IDs of the applicable criteria that are unknown or were skipped.</summary>
@@ -29,7 +29,9 @@ public sealed record EvidenceReport
 
     public required IReadOnlyList<EvidenceLine> Lines { get; init; }
 
-    /// <summary>The eight success criteria, derived from <see cref="Lines"/>.</summary>
+    /// <summary>
+    /// The eight success criteria that summarize the report. Each combines several of the detailed results in <see cref="Lines"/>.
+    /// </summary>
     [JsonInclude]
     internal IReadOnlyList<SuccessLine> Success => [.. SuccessCriteria.All.Select(criterion => criterion.Evaluate(Lines))];
 

@@ -9,7 +9,7 @@ namespace Slipway.Core.Evidence;
 public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix = null)
 {
     /// <summary>
-    /// The count of what the value describes; null if the value is not a quantity. It may differ between nodes whose findings are otherwise
+    /// The number of the items that the value names; null if the finding is not a count. Findings that differ only in this number count as
     /// equal.
     /// </summary>
     public double? Amount { get; init; }

@@ -7,9 +7,10 @@ using Slipway.Core.Probes;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A load test of one node's XDP filter. A pod on another node sends the UDP load of the <see cref="PriorityTrial"/>. If that load would be
-/// unsafe, the pod instead opens RPC connections faster than unknown senders may; that is the only rate limit that is low on every node. In
-/// guard mode the filter enforces rate limits only once packet loss has armed it, so a second pod causes such loss on the node.
+/// The result of a load test of one node's XDP filter. A pod on another node sends the UDP load that <see cref="PriorityTrial"/> plans. If
+/// that load would be unsafe, the pod instead exceeds the rate limit on RPC connections from unknown senders, the only limit that is low on
+/// every node. In guard mode, rate limits apply only after packet loss has activated ("armed") them, so a second pod causes such loss on
+/// the node.
 /// </summary>
 /// <param name="Sent">Connections that the test pod opened; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
@@ -18,12 +19,14 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     private const int ConnectionsPerSecond = 6000;
 
     /// <summary>
-    /// How long the test pod opens RPC connections. This is just long enough to arm the guard, because each connection that passes causes a
-    /// Cilium event.
+    /// How long the test pod opens RPC connections: just long enough for guard mode to activate the rate limits. It is kept short because
+    /// each connection that passes the filter causes a Cilium event.
     /// </summary>
     private const int KnockSeconds = 3;
 
-    /// <summary>The duration of the UDP load. It is shorter than the 10 seconds for which the guard stays armed.</summary>
+    /// <summary>
+    /// The duration of the UDP load. It is shorter than the 10 seconds for which guard mode keeps the rate limits active.
+    /// </summary>
     public const int Seconds = 5;
 
     public const string Status = "'slipway xdp status' and the agent's log show why";
@@ -34,15 +37,15 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     /// <summary>The number of datagrams that the test pod sent; null if no safe load exceeds the rate limit.</summary>
     public long? Datagrams { get; init; }
 
-    /// <summary>The number of datagrams that the test deliberately lost on the node to arm the guard.</summary>
+    /// <summary>The number of datagrams that the test deliberately lost on the node, to make guard mode activate the rate limits.</summary>
     public long Overflowed { get; init; }
 
     /// <summary>The number of other packets that the node lost outside the filter; null if the agent does not report it.</summary>
     public long? LostElsewhere => After.Observation?.Lost?.Sum() - Before.Observation?.Lost?.Sum() - Overflowed;
 
     /// <summary>
-    /// Returns the command that overflows a socket from a host-network pod. The guard arms only for a socket on one of the validator's
-    /// ports.
+    /// Returns the command with which a host-network pod overflows a socket's receive buffer. It uses a gossip port, because guard mode
+    /// reacts only to packet loss on the validator's ports.
     /// </summary>
     public static ProbeCommand Overflow(PolicySpec policies) => ProbeCommand.Overflow(policies.Gossip.First, policies.Gossip.Last);
 
@@ -57,7 +60,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             ? "with a tunnel, pod traffic arrives from node addresses, which the filter does not treat as unknown senders"
         : null;
 
-    /// <summary>Returns why the guard cannot or must not be armed now, or null.</summary>
+    /// <summary>Returns why the test cannot or must not trigger guard mode's rate limits now; null if it may.</summary>
     public static string? FindObstacle(FilterStatus status) =>
         status.DecideProtection() switch
         {
@@ -76,7 +79,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             : $"the spec lists {match} as a network of operators or known senders, so the pod {pod} is not an unknown sender";
     }
 
-    /// <summary>Checks that the guard armed and dropped the test pod's excess packets.</summary>
+    /// <summary>Checks that the filter activated its rate limits and dropped the test pod's excess packets.</summary>
     /// <param name="hasOwnLimits">True if the spec overrides the rate limits, so that the test may have stayed below them.</param>
     public Verdict JudgeStranger(bool hasOwnLimits)
     {
@@ -124,7 +127,10 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             counter.Group == "Unknown" && (Datagrams is null ? counter.Role == "Rpc" : counter.Role is "Gossip" or "Guarded");
     }
 
-    /// <summary>Returns a verdict if the agent restarted or the guard did not arm; otherwise null.</summary>
+    /// <summary>
+    /// Returns an unknown verdict if the agent restarted during the test, or a failure if the rate limits were not activated; otherwise
+    /// null.
+    /// </summary>
     public Verdict? FindFault() =>
         this switch
         {
@@ -161,8 +167,8 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     }
 
     /// <summary>
-    /// True if the counter counts lost packets. The test does not exhaust the staked senders' shared rate limit, so their "would drop"
-    /// packets count as lost too.
+    /// True if the counter counts dropped packets. For staked senders, "would drop" counts too, because the test alone does not exhaust
+    /// their shared rate limit.
     /// </summary>
     public static bool IsLoss(FilterCounter counter) => counter is { Verdict: "Drop" } or { Group: "Staked", Verdict: "WouldDrop" };
 
@@ -174,8 +180,8 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     private bool IsEnforced => Before.Mode == FilterMode.Enforce;
 
     /// <summary>
-    /// True if the filter is in enforce mode, or if packet loss armed the guard. Arming by load alone does not show that the agent detects
-    /// packet loss.
+    /// True if the filter is in enforce mode, or if packet loss activated the rate limits in guard mode. Activation by load alone does not
+    /// count, because it does not show that the agent detects packet loss.
     /// </summary>
     private bool HasArmed =>
         IsEnforced || (After.Guard?.ArmsByLoss ?? After.Guard?.Arms) > (Before.Guard?.ArmsByLoss ?? Before.Guard?.Arms);

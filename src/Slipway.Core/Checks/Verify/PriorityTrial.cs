@@ -19,8 +19,8 @@ internal static class PriorityTrial
     private const int MaxPerSecond = 100_000;
 
     /// <summary>
-    /// Extra packets per second for a hard per-source limit, so that the filter rejects enough packets to detect a flood. Twice that limit
-    /// alone may be far below the shared rate limit.
+    /// Packets per second that are added to the test load if the filter has a hard per-source limit. Twice that limit may be far below the
+    /// shared rate limit, and the filter would then reject too few packets to detect a flood.
     /// </summary>
     private const int FloodMargin = 10_000;
 

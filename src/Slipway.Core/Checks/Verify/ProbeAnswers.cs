@@ -18,7 +18,9 @@ public sealed record ProbeAnswers
     /// <summary>A connection to the same pod through its Service.</summary>
     public Answer<AnswerReport> Service { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>Null if the DSR path cannot be probed in this cluster.</summary>
+    /// <summary>
+    /// The result of the NodePort probe, which tests direct server return (DSR); null if that cannot be tested in this cluster.
+    /// </summary>
     internal NodePortProbe? NodePort { get; init; }
 
     /// <summary>A packet as large as the MTU, to a pod on another node.</summary>

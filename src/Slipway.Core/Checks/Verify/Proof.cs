@@ -5,7 +5,7 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>A finding, with the command that reproduces it.</summary>
+/// <summary>One piece of evidence for a criterion of 'slipway verify': a result, and the command that reproduces it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proof
 {

@@ -56,8 +56,8 @@ internal static class SuccessCriteria
     ];
 }
 
-/// <param name="ProvenBy">Ids of the lines that must all be proven.</param>
-/// <param name="RefutedBy">Ids of further lines that must not have failed.</param>
+/// <param name="ProvenBy">The IDs of the detailed criteria that must all be proven.</param>
+/// <param name="RefutedBy">The IDs of other detailed criteria, which need not be proven but must not have failed.</param>
 internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<string> ProvenBy, IReadOnlyList<string> RefutedBy)
 {
     public SuccessLine Evaluate(IReadOnlyList<EvidenceLine> lines)
@@ -72,7 +72,8 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
                 { Outcome: EvidenceOutcome.Failed } => SuccessOutcome.Failed,
                 null or { Outcome: EvidenceOutcome.Unknown } => SuccessOutcome.NotMeasured,
                 var line when line.Proofs.Any(proof => proof.IsSkipped) => SuccessOutcome.NotMeasured,
-                // The filter must protect every node, but the line's outcome is "proven" as soon as one node is protected.
+                // The filter must protect every node. Check each node's result, because the combined outcome is "proven" even if only one
+                // node is protected.
                 { Id: FilterCriteria.Protection, Proofs: var proofs }
                     when proofs.Any(proof => proof.Outcome == EvidenceOutcome.NotApplicable) => SuccessOutcome.NotSetUp,
                 { Outcome: EvidenceOutcome.Proven } => SuccessOutcome.Proven,
@@ -82,11 +83,12 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
 }
 
 /// <summary>A success criterion with its result, as <c>verify -o json</c> prints it.</summary>
-/// <param name="DecidedBy">Ids of the lines from which the outcome follows.</param>
+/// <param name="DecidedBy">The IDs of the detailed criteria that determined the outcome.</param>
 internal sealed record SuccessLine(string Id, string Asked, SuccessOutcome Outcome, IReadOnlyList<string> DecidedBy);
 
 /// <summary>
-/// The outcome of a success criterion, in rising order of precedence. A criterion gets the highest outcome among its lines.
+/// The outcome of a success criterion, in rising order of precedence. It is the highest outcome among the detailed criteria that it
+/// summarizes.
 /// </summary>
 internal enum SuccessOutcome
 {

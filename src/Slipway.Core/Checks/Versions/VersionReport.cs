@@ -12,7 +12,9 @@ internal sealed record RunningVersions(IReadOnlyList<(KnownProduct Product, Rele
 
 /// <summary>The result of 'slipway versions': the spec's versions and the running versions, compared with the version table.</summary>
 /// <param name="Date">The date of the version table.</param>
-/// <param name="Next">Null when the table has no further step, or when the cluster has to catch up with its spec first.</param>
+/// <param name="Next">
+/// The next upgrade step; null if the version table has none, or if the cluster does not run the spec's versions yet.
+/// </param>
 internal sealed record VersionReport(
     string Date,
     IReadOnlyList<VersionReport.Row> Products,

@@ -4,13 +4,13 @@ namespace Slipway.Core.Failures;
 /// <param name="Cause">One sentence, without the step.</param>
 internal sealed record Advice(string Cause, NextStep Step)
 {
-    /// <summary>The node whose condition is the cause; null for any other cause.</summary>
+    /// <summary>The name of the node whose state causes the problem; null if the cause is not a node.</summary>
     public string? AwayNode { get; init; }
 
     /// <summary>True if an operator caused this on purpose, so waiting will not change it.</summary>
     public bool IsIntentional { get; init; }
 
-    /// <summary>The step as a sentence, for the public types that hold text.</summary>
+    /// <summary>The next step as a sentence, for public types that expose advice as a string.</summary>
     public string Hint => $"{Step}";
 
     public override string ToString() => $"{Cause}; {Step}";

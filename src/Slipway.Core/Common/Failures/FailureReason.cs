@@ -42,7 +42,7 @@ public enum FailureReason
     /// <summary>The peer rejected the request as invalid.</summary>
     Rejected,
 
-    /// <summary>The node is not the one that the spec names: another UUID, MAC, serial, role or cluster.</summary>
+    /// <summary>The machine is not the node that the spec describes: its UUID, MAC, serial number, role or cluster differs.</summary>
     WrongNode,
 
     /// <summary>A deadline passed.</summary>

@@ -92,7 +92,9 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
         return (ExplainsCommand ? first : first.Append(Joint)).WithPreface(Preface);
     }
 
-    /// <summary>Returns null if the step is only text, for a caller that prints that text elsewhere.</summary>
+    /// <summary>
+    /// Returns this step, or null if it has neither a command nor a manual step. Use it if the step's text is already printed elsewhere.
+    /// </summary>
     public NextStep? UnlessOnlyText() => Options.Count > 0 ? this : null;
 
     public override string ToString() => Command is null ? Text : $"{Text} '{Command}'";

@@ -21,7 +21,9 @@ public sealed class DraftFile : IDisposable
     private readonly string _target;
 
     /// <param name="target">The final path; its folder must exist.</param>
-    /// <param name="isOnlyWriter">True to use a fixed draft name, so that the next write replaces the draft of a killed process.</param>
+    /// <param name="isOnlyWriter">
+    /// True to use a fixed temporary name, so that the next write replaces the temporary file of a killed process.
+    /// </param>
     public DraftFile(string target, UnixFileMode mode = OwnerOnly, bool isOnlyWriter = false)
     {
         _target = Path.GetFullPath(target);

@@ -24,8 +24,8 @@ internal static partial class ExclusiveRename
     /// <exception cref="IOException">The move failed for another reason.</exception>
     public static bool TryMove(string from, string to)
     {
-        // Try the rename first, because a killed process then leaves no second name behind. NFS lacks exclusive rename, and FAT lacks hard
-        // links.
+        // Prefer the rename to a hard link, which leaves both names behind if the process is killed. Both methods are needed: NFS lacks
+        // exclusive rename, and FAT lacks hard links.
         var renamed = TryRename(from, to);
         var error = renamed is 0 or Exists ? renamed : TryLink(from, to);
         return error switch

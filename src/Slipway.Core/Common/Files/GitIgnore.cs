@@ -61,7 +61,8 @@ public static class GitIgnore
     }
 
     /// <summary>
-    /// Removes the two lines that were added for a file. If only one of them is present, it belongs to the user and is kept.
+    /// Removes the two .gitignore lines that Slipway added for a file and its temporary copies. If only one of them is present, the user
+    /// wrote it, so it is kept.
     /// </summary>
     /// <returns>True if the lines were present and were removed.</returns>
     internal static bool TryRemove(string path) =>
@@ -140,7 +141,8 @@ public static class GitIgnore
         );
 
     /// <summary>
-    /// Returns the patterns for a file and its drafts. A draft left by a killed process holds the same secrets as the file.
+    /// Returns the patterns for a file and for its temporary copies (drafts). A copy left by a killed process holds the same secrets as the
+    /// file.
     /// </summary>
     private static string[] WithDrafts(string name) => [name, DraftFile.NameOf(name, "*")];
 

@@ -21,7 +21,8 @@ public static class UserFiles
     /// </summary>
     public static void Write(string path, string content)
     {
-        // The kernel refuses to follow other users' links in /tmp; resolving a link here would bypass that.
+        // Write through a symlink instead of resolving it. Resolving it here would bypass the kernel's protection against other users'
+        // links in /tmp.
         if (FileStatus.IsSpecial(path) || !TryReplace(path, content))
         {
             File.WriteAllText(path, content);

@@ -110,7 +110,7 @@ public sealed class ProxySettings
 /// <param name="Source">The setting that configured the proxy, for messages.</param>
 internal sealed record ProxyServer(string Scheme, string Host, int Port, string Source)
 {
-    /// <summary>Empty without a login.</summary>
+    /// <summary>The user name for the proxy; empty if the URL has none.</summary>
     public required string User { get; init; }
 
     public required Sensitive Password { get; init; }

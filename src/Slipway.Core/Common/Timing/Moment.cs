@@ -7,7 +7,10 @@ internal sealed class Moment(TimeProvider time)
 {
     private readonly long _timestamp = time.GetTimestamp();
 
-    /// <summary>The elapsed time, for reports and timer durations. An analyzer rejects comparisons with it.</summary>
+    /// <summary>
+    /// The elapsed time, for reports and timer durations. Do not compare it with a limit, which a code analyzer rejects; see
+    /// <see cref="IsWithin"/>.
+    /// </summary>
     public TimeSpan Age => time.GetElapsedTime(_timestamp);
 
     /// <summary>

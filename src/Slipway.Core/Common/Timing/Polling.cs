@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Core.Timing;
 
-/// <summary>Runs a query once, or repeats it until a time limit, following the timing rule of <see cref="RequestTime"/>.</summary>
+/// <summary>
+/// Runs a query once, or repeats it until a time limit. It times out only on a query that was sent after the limit (see
+/// <see cref="RequestTime"/>).
+/// </summary>
 internal static class Polling
 {
     public static Task<(T Answer, RequestTime Asked)> AskAsync<T>(this TimeProvider time, Func<Task<T>> question) =>

@@ -1,7 +1,8 @@
 namespace Slipway.Core.Timing;
 
 /// <summary>
-/// Tracks whether responses have shown the same state for long enough, following the timing rule of <see cref="RequestTime"/>.
+/// Tracks whether responses have shown the same state for long enough. The duration is counted from the arrival of the first response to
+/// the sending of the latest request (see <see cref="RequestTime"/>).
 /// </summary>
 internal sealed class Streak(TimeSpan needed)
 {

@@ -43,7 +43,10 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
     /// <summary>The item checked: a link, a sysctl, a service; null when there is only one.</summary>
     internal string? Subject { get; init; }
 
-    /// <summary>The count of what <see cref="Reason"/> describes. It may differ between nodes whose verdicts are otherwise equal.</summary>
+    /// <summary>
+    /// The number of the items that <see cref="Reason"/> names, if it is a count. It may differ between nodes whose verdicts are otherwise
+    /// equal.
+    /// </summary>
     internal double? Amount { get; init; }
 
     /// <summary>The items that were counted, each with its reason.</summary>

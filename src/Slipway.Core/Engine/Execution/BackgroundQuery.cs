@@ -29,7 +29,7 @@ internal sealed class BackgroundQuery<T>(Func<CancellationToken, Task<T?>> ask, 
             }
         }
 
-        // Network deadlines use the system clock, also in a rehearsal.
+        // This timeout waits for the network, so it uses the system clock even in a rehearsal, whose simulated clock runs faster.
         await asked
             .WaitAsync(BackgroundQuery.Patience, TimeProvider.System, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

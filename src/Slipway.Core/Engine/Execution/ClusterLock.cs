@@ -13,7 +13,8 @@ namespace Slipway.Core.Running;
 /// directory. The lease of a killed run is free once it has not been renewed for <see cref="s_duration"/>.
 /// </summary>
 /// <param name="leader">
-/// Set for a daemon's run, which takes over a previous daemon leader's lease immediately, because that daemon is no longer the leader.
+/// The daemon's leadership; null for an operator's run. A daemon's run takes over the lease of the previous leading daemon without waiting
+/// for it to expire.
 /// </param>
 internal sealed class ClusterLock(
     ICluster kubernetes,
@@ -82,8 +83,9 @@ internal sealed class ClusterLock(
     }
 
     /// <summary>
-    /// Call this before each effect. If the process was suspended for longer than the lease lasts, checks who holds the lease now, because
-    /// the plan may be outdated. If the lease could not be acquired earlier, tries again.
+    /// Throws if another run has taken the lease; call it before each change. If the process was suspended for longer than the lease
+    /// duration, it checks the current holder, because the plan may be outdated. If the lease could not be acquired earlier, it tries
+    /// again.
     /// </summary>
     /// <exception cref="SlipwayException">Unsafe: another run holds the lease, or has held it in the meantime.</exception>
     public async Task ThrowIfLostAsync()

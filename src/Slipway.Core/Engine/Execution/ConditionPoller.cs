@@ -30,8 +30,8 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                     failure = error;
                 }
 
-                // A failure cancels the other checks, so that the operator does not wait in vain. After the timeout they end by themselves,
-                // and one of their errors may name the node.
+                // Before the timeout, a failure cancels the other checks, so that the operator does not wait in vain. After the timeout,
+                // let them finish, because one of their errors may name the node at fault.
                 if (started.IsWithin(timeout))
                 {
                     await stop.CancelAsync();

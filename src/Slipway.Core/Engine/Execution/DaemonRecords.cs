@@ -17,7 +17,7 @@ public sealed class DaemonRecords(ICluster kubernetes)
 
     public static ManifestId Id { get; } = new("v1", "ConfigMap", "kube-system", "slipway-daemon");
 
-    /// <summary>The user and machine that run this process, as recorded in a <see cref="DaemonHold"/>.</summary>
+    /// <summary>The user and machine that run this process, as user@machine. A <see cref="DaemonHold"/> records it.</summary>
     public static string User => $"{Environment.UserName}@{Environment.MachineName}";
 
     public static DaemonRecords For(RunContext run) => new(run.Kubernetes);

@@ -6,11 +6,14 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Every effect of a run goes through this class, which checks that it is approved, journals it first, and reports it.</summary>
+/// <summary>
+/// Performs a run's effects, which are its changes to nodes and to the cluster. It checks that each effect is approved, journals it before
+/// it starts, and reports it.
+/// </summary>
 /// <param name="approved">The plan that the operator approved; null approves whatever the run finds to do.</param>
 /// <param name="windows">Null if maintenance windows do not apply.</param>
 /// <param name="held">The cluster lease; null if no other run can interfere.</param>
-/// <param name="supervisor">Null for an operator's run.</param>
+/// <param name="supervisor">Can stop an unattended run; null for an operator's run.</param>
 /// <param name="leader">Null unless a daemon executes the run.</param>
 internal sealed class EffectRecorder(
     IJournal journal,

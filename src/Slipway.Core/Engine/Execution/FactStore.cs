@@ -36,7 +36,7 @@ internal sealed class FactStore : IFacts
         set;
     } = new();
 
-    /// <summary>The upgrade marks from Kubernetes' last response. They are kept while the API is unreachable.</summary>
+    /// <summary>The Nodes' upgrade annotations from Kubernetes' last response. They are kept while the API is unreachable.</summary>
     public IReadOnlyDictionary<string, UpgradeMark>? UpgradeMarks { get; set; }
 
     public HashSet<string> Blank { get; } = [];

@@ -33,7 +33,9 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         }
     }
 
-    /// <summary>Adds the problems of clocks, services and API servers to a timeout, for its node and the control planes.</summary>
+    /// <summary>
+    /// Returns the timeout error, extended with any clock, service and API server problems on its node and on the control planes.
+    /// </summary>
     public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
     {
         List<NodeSpec> involved = [.. Suspects(timeout.Node).Union(desired.ActiveControlPlanes)];

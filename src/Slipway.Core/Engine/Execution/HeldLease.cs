@@ -29,7 +29,7 @@ internal sealed class HeldLease : IAsyncDisposable
     }
 
     /// <summary>
-    /// Set when etcd is restored from a snapshot, in which the lease may still name its holder at the time of the snapshot.
+    /// True after etcd was restored from a snapshot. The lease may then name the run that held it when the snapshot was taken.
     /// </summary>
     public bool IsOfFormerData { get; set; }
 
@@ -130,7 +130,8 @@ internal sealed class HeldLease : IAsyncDisposable
             var seen = await _lease.LeaseAsync(cancellationToken);
             if (wasOfFormerData && !IsOfFormerData)
             {
-                // This response may still name the holder from the snapshot, which another renewal has replaced since.
+                // Ignore this response. It may show the lease holder from the etcd snapshot, and a concurrent renewal has since replaced
+                // that holder.
                 return;
             }
 

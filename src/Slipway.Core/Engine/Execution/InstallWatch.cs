@@ -28,7 +28,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
 
     private readonly HashSet<string> _followed = [];
 
-    /// <summary>Followed nodes that were seen installing since their stream was last opened.</summary>
+    /// <summary>The nodes that were observed installing since their event stream was last opened.</summary>
     private readonly HashSet<string> _seenAgain = [];
     private readonly ConcurrentDictionary<string, bool> _warned = [];
     private readonly Lock _gate = new();
@@ -110,7 +110,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     {
         lock (_gate)
         {
-            // The node's regular API may come up just as this loop is about to give up.
+            // Retry if the node was observed installing again, because its regular API may have come up just after the last attempt.
             var wasSeenAgain = _seenAgain.Remove(node.Name);
             if ((isPatient || wasSeenAgain) && !cancellationToken.IsCancellationRequested)
             {

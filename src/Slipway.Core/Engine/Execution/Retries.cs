@@ -7,7 +7,7 @@ namespace Slipway.Core.Running;
 /// </summary>
 internal sealed class Backoff
 {
-    /// <summary>A delay may exceed the interval, up to this fraction of the time waited so far.</summary>
+    /// <summary>In a long wait, the delay may grow beyond the poll interval, up to 5% of the time waited so far.</summary>
     private const double Lateness = 0.05;
 
     private readonly TimeProvider _time;
@@ -56,7 +56,8 @@ internal static class TransientFailures
                 or FailureReason.NotFound;
 
     /// <summary>
-    /// Returns the failure reason for a wait that timed out. If the last response was a refusal, its reason is used instead of TimedOut.
+    /// Returns the failure reason for a wait that timed out. If the last poll found an untrusted certificate, denied permission or the
+    /// wrong node, that reason is returned instead of TimedOut.
     /// </summary>
     /// <param name="last">Why the last poll failed; null if it succeeded but the condition was not met yet.</param>
     public static FailureReason OutOfTime(FailureReason? last) =>

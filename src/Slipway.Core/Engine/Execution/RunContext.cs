@@ -27,8 +27,8 @@ public sealed class RunContext
     internal bool IsRescue { get; init; }
 
     /// <summary>
-    /// The lease holder name for an identity switch that runs without the state directory's lock; otherwise null. The run that holds that
-    /// lock already uses the directory's usual holder name.
+    /// The lease holder name for a validator identity switch that runs without the state directory's lock; otherwise null. It needs a
+    /// separate name, because the run that holds the lock already uses the usual one.
     /// </summary>
     internal string? UnlockedName { get; init; }
 
@@ -44,7 +44,7 @@ public sealed class RunContext
     internal FactStore Facts { get; } = new();
 
     /// <summary>
-    /// The observations of the nodes that the daemon's watch has just failed to reach. These nodes are not queried again.
+    /// The observations of the nodes that the daemon has just found unreachable. The run does not query these nodes again.
     /// </summary>
     internal IReadOnlyDictionary<string, NodeObservation>? AwayNodes { get; set; }
 
@@ -76,7 +76,7 @@ public sealed class RunContext
 
     internal FailingServices Services => field ??= new(Ports.Fleet, Desired, Facts, Log, Clock);
 
-    /// <summary>A context with the same ports and journal for another desired state; it has no facts yet.</summary>
+    /// <summary>Returns a context for another desired state, with the same external clients and journal, and no facts.</summary>
     internal RunContext For(DesiredState desired) =>
         new()
         {
@@ -124,7 +124,7 @@ public sealed class RunContext
         Wanted = Wanted with { Deferral = deferral };
     }
 
-    /// <summary>Skips these nodes from now on. They stay active for objects that were created before this call.</summary>
+    /// <summary>Skips these nodes for the rest of the run. Objects that were created before this call still include them.</summary>
     internal void LeaveOut(IReadOnlyList<NodeSpec> nodes)
     {
         Wanted = Wanted.Without(nodes);

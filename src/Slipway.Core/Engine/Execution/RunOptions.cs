@@ -51,7 +51,7 @@ public sealed record RunOptions
     /// </summary>
     public bool KeepsWindows { get; init; }
 
-    /// <summary>Null for an operator's run.</summary>
+    /// <summary>Can stop an unattended run; null for an operator's run.</summary>
     internal IRunSupervisor? Supervisor { get; init; }
 
     /// <summary>The operator's custom rollout check; null if there is none.</summary>
@@ -92,7 +92,7 @@ public sealed record RunOptions
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The interval between full observations of a node whose stage is being watched, because not every failure changes the stage.
+    /// How long a node's boot stage is watched before the node is fully observed again, because not every failure changes the stage.
     /// </summary>
     public TimeSpan FollowAtMost { get; init; } = TimeSpan.FromMinutes(1);
 

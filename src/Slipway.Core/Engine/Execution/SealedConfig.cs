@@ -40,7 +40,8 @@ internal static class SealedConfig
             try
             {
                 var config = RegularFile.ReadText(path);
-                // If the secrets were overwritten by mistake, a config with another CA is the last copy of the cluster's keys.
+                // Encrypt only configs with the current CA. If the secrets were overwritten by mistake, a config with another CA is the
+                // last copy of the cluster's keys.
                 if (config.Contains(SecretsYaml.Encode(desired.TalosCa), StringComparison.Ordinal))
                 {
                     PrivateFiles.Write(path, Seal(desired, Path.GetFileNameWithoutExtension(path), new(config)).Reveal());

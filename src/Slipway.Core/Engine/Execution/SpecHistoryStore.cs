@@ -38,7 +38,7 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
 
     /// <summary>Records the run's spec. After the run's first change, further calls do nothing.</summary>
     /// <param name="appliesAll">
-    /// True if the run applies the whole spec. Only such a run makes an outdated spec the current one again.
+    /// True if the run applies the whole spec. Only such a run can record a superseded spec as the current spec again.
     /// </param>
     public async Task RecordAsync(bool changesCluster, bool appliesAll, CancellationToken cancellationToken)
     {

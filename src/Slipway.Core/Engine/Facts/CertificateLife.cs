@@ -29,7 +29,8 @@ public sealed record CertificateLife(string Name, DateTimeOffset RenewFrom, Date
             using var certificate = X509Certificate2.CreateFromPem(pem);
             DateTimeOffset begins = certificate.NotBefore.ToUniversalTime();
             DateTimeOffset expires = certificate.NotAfter.ToUniversalTime();
-            // A short-lived certificate would otherwise be due as soon as it is renewed.
+            // Limit the renewal period to a third of the lifetime. A short-lived certificate would otherwise be due as soon as it is
+            // renewed.
             var third = (expires - begins) / 3;
             var renewFrom = expires - (third < Notice ? third : Notice);
             return new CertificateLife(name, renewFrom, expires) { IsDue = now >= renewFrom };

@@ -55,7 +55,10 @@ public sealed record ClusterObservation
     public ReleaseObservation? DeployedRelease =>
         (Release?.LastDeployed ?? Release) is { Status: "deployed" or "superseded" } last ? last : null;
 
-    /// <summary>The revision that pods depend on. A first install that timed out stays failed, although its agents may run.</summary>
+    /// <summary>
+    /// The Cilium revision that provides the pod network. This can be a failed revision: a first install that timed out stays failed,
+    /// although its agents may run.
+    /// </summary>
     internal ReleaseObservation? RunningRelease => DeployedRelease ?? (HasReadyAgents ? Release : null);
 
     /// <summary>True if Cilium agents are ready. Queried only while no revision of Cilium is deployed.</summary>

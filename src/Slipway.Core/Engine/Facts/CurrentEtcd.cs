@@ -26,7 +26,8 @@ internal static class CurrentEtcd
         var isSplit = witnesses.Exists(other => IsOutside(other, current));
         if (isSplit && current.Members!.Any(member => member.Id == EtcdMemberIds.ForBootstrap(member.PeerUrls)))
         {
-            // The newer cluster comes from a second bootstrap and started empty, so the older one may have the data to keep.
+            // Leave the split undecided. The newer cluster comes from a second bootstrap and started empty, so the older cluster may have
+            // the data to keep.
             return undecided;
         }
 
@@ -57,8 +58,8 @@ internal static class CurrentEtcd
     }
 
     /// <summary>
-    /// True if both nodes follow the same leader, and neither node's member list omits that leader. The list matters after a second restore
-    /// at the same address: the restored member can then follow an old leader that it does not list.
+    /// True if both nodes follow the same leader, and neither node's member list omits that leader. Comparing leader IDs is not enough:
+    /// after a second restore at the same address, the restored member can follow the leader of the replaced cluster.
     /// </summary>
     private static bool HaveSameLeader(EtcdNode node, EtcdNode witness) =>
         node.Status!.LeaderId == witness.Status!.LeaderId && !OmitsLeader(node) && !OmitsLeader(witness);

@@ -13,7 +13,9 @@ public sealed record DaemonRecord
     /// <summary>Set by 'slipway pause'.</summary>
     public DaemonHold? Pause { get; init; }
 
-    /// <summary>Operator changes that a repair could undo. A run of 'up' for the whole cluster clears them all.</summary>
+    /// <summary>
+    /// The holds: operator changes that a repair could undo, and that therefore stop the daemon's repairs. A full 'up' clears them all.
+    /// </summary>
     public IReadOnlyList<DaemonHold> Holds
     {
         get => field ?? [];
@@ -45,7 +47,7 @@ public sealed record DaemonRecord
     [JsonInclude]
     internal IReadOnlyDictionary<string, string>? Parts { get; init; }
 
-    /// <summary>The checksum of the last spec whose debounce period has ended.</summary>
+    /// <summary>The checksum of the last spec that stayed unchanged for the daemon's debounce period.</summary>
     [JsonInclude]
     internal string? Rested { get; init; }
 
@@ -120,7 +122,7 @@ public sealed record DaemonRecord
         };
 
     /// <summary>Ends the pause, and clears the failures and the repair history.</summary>
-    /// <param name="endsHolds">True to also clear the holds, which lets the daemon undo operators' changes.</param>
+    /// <param name="endsHolds">True to also clear <see cref="Holds"/>, which lets the daemon undo operators' changes.</param>
     public DaemonRecord Resume(bool endsHolds)
     {
         var resumed = this with { Pause = null, Failures = [], Repairs = [] };
@@ -133,7 +135,7 @@ public sealed record DaemonRecord
     internal DaemonRecord Without(string reason) => this with { Holds = [.. Holds.Where(hold => hold.Reason != reason)] };
 }
 
-/// <summary>A reason for the daemon to change nothing.</summary>
+/// <summary>A pause or an operator's change that stops the daemon from changing the cluster.</summary>
 /// <param name="By">Who set the hold, as user@machine.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonHold(string Reason, string By, DateTimeOffset Since)

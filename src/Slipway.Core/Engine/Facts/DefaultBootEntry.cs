@@ -6,7 +6,9 @@ namespace Slipway.Core.Observing;
 /// </summary>
 internal static class DefaultBootEntry
 {
-    /// <summary>Returns the default entry if a recorded upgrade has written it and the node runs the previous system; else null.</summary>
+    /// <summary>
+    /// Returns the default boot entry if a recorded upgrade wrote it but the node runs the system from before that upgrade; otherwise null.
+    /// </summary>
     public static string? FindOther(NodeObservation? seen, LocalObservation local) =>
         FindReported(seen) is { } next && LastUpgrade.Find(seen, local) is { } last && RunsPreviousEntry(last) ? next : null;
 

@@ -15,8 +15,8 @@ public static class EtcdBootstrap
     /// </summary>
     public static bool? HasHappened(ClusterSpec spec, ObservedState observed)
     {
-        // Any one of these is proof, but each may be absent: Talos withdraws a member ID while etcd is slow or has no quorum
-        // (etcd/member.go).
+        // Any one of these signs proves a bootstrap, but each may be absent. For example, Talos reports no member ID while etcd is slow or
+        // has no quorum (etcd/member.go).
         if (
             observed.Cluster.ApiReady
             || observed.Cluster.HasEtcdMembers
@@ -53,12 +53,11 @@ public static class EtcdBootstrap
         && spec.ControlPlanes.All(node => blank.Contains(node.Name));
 
     /// <summary>
-    /// True for an unreachable worker before the bootstrap. A worker needs a certificate from trustd, which it may reach only at a virtual
-    /// IP, and Talos assigns that address only while etcd runs (controllers/secrets/api.go, controllers/network/operator/vip.go).
+    /// True for a worker that may be unreachable only because etcd is not bootstrapped yet. A worker needs a certificate from trustd, which
+    /// it may be able to reach only at a virtual IP. Talos assigns that address only while etcd runs (controllers/secrets/api.go,
+    /// controllers/network/operator/vip.go).
     /// </summary>
-    /// <remarks>
-    /// A worker that was wiped for a reinstall is excluded, because a run that includes that worker waits for it before the bootstrap.
-    /// </remarks>
+    /// <remarks>False for a worker that was wiped for a reinstall, because a run waits for such a worker before the bootstrap.</remarks>
     internal static bool MayBeWaitingForBootstrap(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         node.Role == NodeRole.Worker
         && observed.Nodes.GetValueOrDefault(node.Name) is { IsSilent: true }

@@ -36,7 +36,8 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     internal bool IsSplit { get; init; }
 
     /// <summary>
-    /// True if no member is up, a member's etcd times out, and at most half of the control planes could be part of a quorum.
+    /// True if etcd is waiting for members that it needs for a quorum: no member is up, one times out, and at most half of the control
+    /// planes could form a quorum.
     /// </summary>
     internal bool AwaitsQuorum =>
         Up == 0 && Nodes.Any(node => node.IsUnresponsive) && 2 * Nodes.Count(node => node.MayFormQuorum) <= Nodes.Count;
@@ -129,7 +130,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
         if (Nodes.FirstOrDefault(node => node.IsStarting) is { } starting)
         {
-            // A member that has lost its data looks the same, until Talos gives up joining (Talos: EtcdJoinTimeout).
+            // A member that has lost its data also appears to be starting, until Talos gives up joining (Talos: EtcdJoinTimeout).
             return "the state of etcd is unknown: it is starting. On a new cluster 'slipway up' continues. If it stays so, "
                 + $"'slipway dmesg {starting.Node}' tells what it waits for; if that is members or data that are gone for good, "
                 + "see docs/how-to/back-up-and-restore.md#restore-etcd";

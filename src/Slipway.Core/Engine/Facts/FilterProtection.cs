@@ -82,7 +82,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         }
 
         var needsUpgrade = !agent.LimitsWithoutStake && agent.StakeProblem is not null;
-        // An old agent in mode enforce keeps its rate limits with a stale table, as long as the table lists the node.
+        // An agent before 0.7.0 needs a fresh stake table, except in enforce mode, where a stale table that lists the node is enough.
         var isHindered = needsUpgrade && agent is not { Mode: FilterMode.Enforce, IsInStakeTable: true };
         FilterProtection protection = agent switch
         {

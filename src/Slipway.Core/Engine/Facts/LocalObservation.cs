@@ -5,7 +5,7 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>The records that earlier runs left on this machine, and their upgrade annotations on the Nodes.</summary>
+/// <summary>What earlier runs recorded: the files in this machine's state folder, and the upgrade annotations on the Nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LocalObservation
 {
@@ -52,7 +52,10 @@ public sealed record LocalObservation
     /// <summary>The upgrade annotations by Node name; null until Kubernetes has responded.</summary>
     internal IReadOnlyDictionary<string, UpgradeMark>? Marks { get; init; }
 
-    /// <summary>Identifies the image's archive as an <see cref="UpgradeRecord"/> does; null without a usable archive.</summary>
+    /// <summary>
+    /// Returns the identifier under which an <see cref="UpgradeRecord"/> stores the image's installer archive; null if there is no usable
+    /// archive.
+    /// </summary>
     internal string? IdentifyArchive(NodeImage image) =>
         image switch
         {

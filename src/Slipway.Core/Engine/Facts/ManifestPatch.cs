@@ -37,7 +37,7 @@ internal static class ManifestPatch
                     }
 
                     break;
-                // The API server stores a key without a value as empty text.
+                // No patch is needed if added keys are kept, or if a null was wanted and the API server stored it as an empty string.
                 case (null, var have) when keepsAdded || (wanted.ContainsKey(key) && $"{have}".Length == 0):
                     break;
                 case var (want, have) when !JsonNode.DeepEquals(want, have):

@@ -42,8 +42,8 @@ internal static class MemoryBoot
             return $"its kernel has {argument.Split('=')[0]}=, which only a boot medium sets";
         }
 
-        // A disk with EFI but no BOOT partition is laid out for systemd-boot, not GRUB. Talos derives Uki from the EFI variable that the
-        // installer writes last, so Uki stays true after a kexec (controllers/runtime/security_state.go).
+        // A disk with an EFI but no BOOT partition is laid out for systemd-boot, not GRUB. A system booted from it reports Uki even after a
+        // kexec, because Talos derives Uki from an EFI variable that the installer writes last (controllers/runtime/security_state.go).
         var labels = system.Content?.Split(", ") ?? [];
         return labels.Contains("EFI") && !labels.Contains("BOOT") && seen.Boot.Uki == false
             ? $"{system.Device} is partitioned for systemd-boot, but the EFI variable LoaderEntryDefault names no entry of Talos "

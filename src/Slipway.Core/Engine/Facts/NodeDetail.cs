@@ -80,7 +80,7 @@ public sealed record ServiceObservation(string Id, string State, bool? Healthy, 
     /// <summary>True if the service has failed or was stopped; false while it is running or starting.</summary>
     public bool HasStopped() =>
         State != "Running"
-        // A bootstrap stops the waiting etcd and starts a new one (Talos: system/services/etcd.go).
+        // etcd does not count as stopped during a bootstrap, when Talos restarts it (Talos: system/services/etcd.go).
         && LastEvent != "Bootstrap requested"
         && (Failure is not null || State is "Failed" or "Finished" or "Stopping" or "Skipped");
 

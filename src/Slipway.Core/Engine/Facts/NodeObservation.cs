@@ -138,8 +138,8 @@ public sealed record NodeObservation
     public int? Cores { get; init; }
 
     /// <summary>
-    /// The Base64 SHA-256 hash of the SubjectPublicKeyInfo in the node's certificate. For an unreachable node, it is the fingerprint of a
-    /// machine in maintenance mode that does not match the spec.
+    /// The Base64 SHA-256 hash of the SubjectPublicKeyInfo in the node's certificate. If the node counts as unreachable because a machine
+    /// in maintenance mode does not match the spec, this is that machine's fingerprint.
     /// </summary>
     public string? Fingerprint { get; init; }
 

@@ -4,15 +4,16 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Observing;
 
 /// <summary>
-/// The observed state of one validator in the spec: its pod (member) on each node, and which member is the holder of the staked identity.
+/// The observed state of one validator in the spec. The validator has one pod on each of its nodes, called a member. The member that has
+/// the staked identity is called the holder.
 /// </summary>
 /// <param name="VoteAccount">The vote account; null for a non-voting validator, whose identity is not queried.</param>
 /// <param name="Members">The pods, including those on nodes that the spec no longer lists.</param>
 internal sealed record PairObservation(string Name, string Namespace, string? VoteAccount, IReadOnlyList<PairMember> Members)
 {
     /// <summary>
-    /// The term in the validator's ConfigMap: a counter that increases with each identity switch. Holder records with a lower term are
-    /// revoked. It is 0 if the ConfigMap has none; see <see cref="HasHadHolder"/>.
+    /// The switch counter ("term") in the validator's ConfigMap, which increases with each identity switch. A node's holder record is
+    /// invalid if its counter is lower. The value is 0 if the ConfigMap has no counter; see <see cref="HasHadHolder"/>.
     /// </summary>
     public long Term { get; init; }
 
@@ -22,7 +23,9 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// <summary>The identity in the vote account; null if no member reported it.</summary>
     public string? AccountIdentity { get; init; }
 
-    /// <summary>The identity of the last holder, from the ConfigMap; null until a switch has recorded it.</summary>
+    /// <summary>
+    /// The identity that the last holder ran with, from the validator's ConfigMap; null until an identity switch has recorded it.
+    /// </summary>
     public string? LastIdentity { get; init; }
 
     public bool HasSecret { get; init; }
@@ -39,8 +42,8 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public JsonObject? Service { get; init; }
 
     /// <summary>
-    /// The highest term (switch counter) in the ConfigMap or the holder records. The records count because the ConfigMap may have been lost
-    /// or restored. Records in the state "spare" are ignored, because they are written before a switch.
+    /// The highest switch counter in the ConfigMap or in the members' holder records. The records are included because the ConfigMap may
+    /// have been lost or restored. Records in the state "spare" are ignored, because they are written before the switch happens.
     /// </summary>
     public long NewestTerm => Math.Max(Term, HolderRecord.FindNewestTerm(Members.Select(member => member.Record ?? member.DiskRecord)));
 
@@ -51,7 +54,9 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// </summary>
     public bool IsTermUnknown => Term == 0 && Members.Any(member => member.IsUnread);
 
-    /// <summary>The members that have started with the staked identity, or would do so, newest term first.</summary>
+    /// <summary>
+    /// The members that have started with the staked identity, or would do so. The member with the highest switch counter comes first.
+    /// </summary>
     public IReadOnlyList<PairMember> Claimants =>
         [
             .. Members
@@ -63,8 +68,8 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
         ];
 
     /// <summary>
-    /// If several members claim the staked identity, the member with the oldest claim; otherwise null. Two clients with one identity keep
-    /// making each other exit, so usually only the holder records reveal both.
+    /// If several members claim the staked identity, the member with the oldest claim; otherwise null. Such clients keep making each other
+    /// exit, so the conflict is usually visible only in their holder records.
     /// </summary>
     public PairMember? Rival => Claimants is [_, .., var oldest] ? oldest : null;
 
@@ -75,8 +80,8 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public PairMember? Voter => Members.Where(member => IsStaked(member) && member != Rival).ToList() is [var only] ? only : null;
 
     /// <summary>
-    /// The member whose holder record names it as the holder in the newest term (switch counter); null if there is none. It starts with the
-    /// staked identity once the ConfigMap has the same term.
+    /// The member that holds the staked identity according to the record with the highest switch counter; null if there is none. It starts
+    /// with that identity once the ConfigMap has the same counter.
     /// </summary>
     public PairMember? Recorded
     {
@@ -87,16 +92,16 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
                 return null;
             }
 
-            // A holder record that could not be read may be newer. This record then counts only if its member runs with the staked
+            // Another member's unreadable record may be newer. In that case, trust this record only if its member runs with the staked
             // identity.
             return IsTermUnknown && !IsStaked(newest) ? null : newest;
         }
     }
 
-    /// <summary>True if the identity has had a holder, and now has no <see cref="Voter"/>.</summary>
+    /// <summary>True if a member has held the staked identity before, but there is no <see cref="Voter"/> now.</summary>
     public bool HasLostHolder => Voter is null && HasHadHolder;
 
-    /// <summary>True if a member is stopped, and no other member is or may be the holder.</summary>
+    /// <summary>True if an operator has stopped a member, and no other member holds or may hold the staked identity.</summary>
     public bool IsStoppedOnPurpose =>
         Members.Any(member => member.IsStopped)
         && Members.All(member => member.IsStopped || (member.Problem is null && member != Voter && member != Recorded));
@@ -134,12 +139,12 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     }
 
     /// <summary>
-    /// Returns the identity that a member would take. During an identity change, that is the new identity as soon as the member's Secret
-    /// has it.
+    /// Returns the staked identity that the member would get in a switch. While the validator's identity is being replaced, this is the new
+    /// identity as soon as the member's Secret has it.
     /// </summary>
     public string? IdentityFor(PairMember member) => member.SecretKey is { } key && key == AccountIdentity ? key : Identity;
 
-    /// <summary>The member that was the last holder when its disks were emptied, if any.</summary>
+    /// <summary>The member that held the staked identity when 'validator empty' deleted its ledger; null if there is none.</summary>
     public PairMember? EmptiedHolder =>
         Members.FirstOrDefault(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= Term);
 
@@ -151,7 +156,7 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
 /// <param name="PodObject">The pod; null if it does not exist.</param>
 internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? PodObject)
 {
-    /// <summary>True if 'validator stop' has stopped the member. Its disk may still record it as the holder.</summary>
+    /// <summary>True if 'validator stop' has stopped this pod. Its disk may still record it as the holder of the staked identity.</summary>
     public bool IsStopped { get; init; }
 
     /// <summary>Why the member's container could not be queried; null if it was queried.</summary>
@@ -180,7 +185,8 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     public bool IsOutOfReach => Loss is not null;
 
     /// <summary>
-    /// The holder record, read through the Talos API. It is read if the container is not running and another member claims the identity.
+    /// The holder record on the member's disk, read through the Talos API. It is read only if the container is not running and another
+    /// member claims the staked identity.
     /// </summary>
     public HolderRecord? DiskRecord { get; init; }
 
@@ -273,7 +279,7 @@ internal sealed record HolderRecord(string State, long Term, string Text)
         : text.Split(' ') is [var state, var digits, ..] && TryTerm(digits) is { } term ? new(state, term, text)
         : new(Spare, 0, text);
 
-    /// <returns>0 if no member has had the identity.</returns>
+    /// <returns>The highest switch counter in the records; 0 if no member has held the staked identity.</returns>
     public static long FindNewestTerm(IEnumerable<HolderRecord?> records) =>
         records.Where(record => record?.State != Spare).Max(record => record?.Term) ?? 0;
 

@@ -15,16 +15,19 @@ public sealed record ReinstallRequest
 
     public required string Address { get; init; }
 
-    /// <summary>The UUID and serial number that the machine claims.</summary>
+    /// <summary>The UUID and serial number that the machine reports.</summary>
     public required string Machine { get; init; }
 
-    /// <summary>Why it needs an approval.</summary>
+    /// <summary>Why the install needs an operator's approval.</summary>
     public required string Reason { get; init; }
 
     /// <summary>Actions, lost data and warnings, a line each.</summary>
     public required IReadOnlyList<string> Plan { get; init; }
 
-    /// <summary>A hash of the fingerprint, so that an operator must copy the real fingerprint from the console and not from here.</summary>
+    /// <summary>
+    /// A hash of the machine's fingerprint. The fingerprint itself is not stored, so that an operator has to read it from the machine's
+    /// console.
+    /// </summary>
     public required string FingerprintHash { get; init; }
 
     /// <summary>

@@ -33,7 +33,7 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
         init;
     }
 
-    /// <summary>The record that applies again if this restore is abandoned before the previous data is deleted.</summary>
+    /// <summary>The record of the previous restore. It applies again if this restore is abandoned before etcd's data is deleted.</summary>
     public RestoreRecord? Earlier { get; init; }
 
     /// <summary>True if the restore is so old that a new outage or a new restore is unlikely to be related to it.</summary>
@@ -59,7 +59,7 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
     public bool IsUndoneBy(IEnumerable<EtcdNode> nodes) =>
         nodes.SelectMany(node => node.Members ?? []).Any(member => InEffect?.PreviousMembers.Contains(member.Id) == true);
 
-    /// <summary>For an etcd without a quorum: returns true if the restore has yet to start it from the snapshot.</summary>
+    /// <summary>True if this restore has not yet started etcd from the snapshot. Call it only if etcd has no quorum.</summary>
     /// <param name="survivors">The control planes that have etcd data.</param>
     public bool AwaitsStart(IEnumerable<string> survivors) =>
         Stage == RestoreStage.Wiping || (Stage == RestoreStage.Wiped && !HasExpired && !survivors.Except(Dead).Any());

@@ -12,7 +12,7 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
     public static SpecHistory Empty { get; } = new([]);
 
     /// <summary>Records that a run has applied a spec, or has found it applied.</summary>
-    /// <param name="revision">The applied revision. Its checkouts contain the state directory of this run.</param>
+    /// <param name="revision">The applied revision. Its list of checkouts must contain this run's state directory.</param>
     /// <param name="changesCluster">False for a run without changes, which does not show that its spec is newer than the last one.</param>
     public SpecHistory With(SpecRevision revision, bool changesCluster)
     {
@@ -29,7 +29,9 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
     public bool IsSuperseded(string checksum) =>
         Revisions is [.., var last] && last.Checksum != checksum && Revisions.Any(revision => revision.Checksum == checksum);
 
-    /// <summary>Returns a notice if this checkout may not know the spec that was applied last, and otherwise null.</summary>
+    /// <summary>
+    /// Returns a notice if another spec was applied last and the operator of this checkout may not have seen it; otherwise null.
+    /// </summary>
     /// <param name="checksum">The checksum of the checkout's spec.</param>
     public string? DescribeUnseen(string checksum, string checkout)
     {

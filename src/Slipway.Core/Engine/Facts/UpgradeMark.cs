@@ -88,14 +88,14 @@ internal sealed record UpgradeMark
     }
 
     /// <summary>
-    /// True if this upgrade is unfinished and started from the system that <paramref name="other"/> installed. This mark is then the newer
-    /// of the two, even if its <see cref="Revision"/> is lower because an etcd restore rolled back the annotation.
+    /// True if this upgrade is unfinished and started from the system that <paramref name="other"/> installed, which makes this record the
+    /// newer one. <see cref="Revision"/> cannot decide that, because an etcd restore may have rolled it back.
     /// </summary>
     public bool Follows(UpgradeMark other) => New is null && other.New == Former && other.Image != Image;
 
     /// <summary>
-    /// Distinguishes two systems that look identical by their boot entry. This is the last resort, because Talos guesses the entry after a
-    /// kexec. Up to 1.11, all entries of one version have the same name.
+    /// Uses the boot entry to decide whether the node runs the previous or the new system, if both look identical otherwise. This is the
+    /// last resort: Talos guesses the entry after a kexec, and up to 1.11 all entries of one version have the same name.
     /// </summary>
     private UpgradeProgress? TellApart(BootedSystem running)
     {
@@ -156,7 +156,7 @@ internal sealed record BootedSystem(string Talos, string Content, string? Entry 
     public bool LooksLike(BootedSystem other) => Talos == other.Talos && Content == other.Content;
 }
 
-/// <summary>An upgrade mark, evaluated against the system that its node currently runs.</summary>
+/// <summary>The record of a node's last upgrade, compared with the system that the node currently runs.</summary>
 internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, NodeObservation Seen)
 {
     /// <summary>True if the running system was installed by an upgrade that failed.</summary>
@@ -185,8 +185,8 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
     public bool HasNeverBooted => Progress == UpgradeProgress.RunsFormer && Mark is { New: null, IsLeft: false };
 
     /// <summary>
-    /// True if the new image may still be the default entry, as after a choice in the boot menu. A node with GRUB does not report its
-    /// default entry.
+    /// True if the node runs the previous system but may boot the new image next, as after a one-time choice in the boot menu. This cannot
+    /// be checked if the node does not report its default entry, as with GRUB.
     /// </summary>
     public bool HasUnknownDefault => HasNeverBooted && Seen.Boot?.DefaultEntry is null;
 

@@ -22,7 +22,7 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
         var inSpec = encrypted.Keys.Where(name => Repeat(conversion, withheld: [], masked: [name]).Text != unmasked.Text).ToList();
         if (inSpec.Count > 0 && conversion.MovesOptionalSettings)
         {
-            // An encrypted value, such as a gateway, can stay encrypted if its setting stays in a patch.
+            // Retry without moving optional settings into the spec. An encrypted value, such as a gateway, can remain encrypted in a patch.
             return Import(conversion with { MovesOptionalSettings = false });
         }
 

@@ -13,7 +13,9 @@ namespace Slipway.Core.Importing.Tools;
 /// <param name="Text">The file's text, with variable references in Slipway's form, <c>${name}</c>.</param>
 internal sealed record PatchTemplate(string Source, string Text)
 {
-    /// <summary>True if the tool's file already has this text, so that the spec can name that file.</summary>
+    /// <summary>
+    /// True if the tool's file already contains exactly <see cref="Text"/>, so that the spec can reference that file instead of a copy.
+    /// </summary>
     public bool IsInPlace { get; init; }
 
     /// <summary>The variable values that come from the tool's own file and apply to all nodes.</summary>
@@ -189,9 +191,10 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
     }
 
     /// <summary>
-    /// Moves patches from the start of the nodes' lists to their group, for as long as all nodes of the group start with the same patch.
+    /// Moves a patch from the nodes' patch lists to the list of their group (all, controlPlane or worker) if it comes first on every node
+    /// of that group. Repeats until no such patch is left.
     /// </summary>
-    /// <returns>True if a node still lists a patch of a group.</returns>
+    /// <returns>True if a patch that belongs to a group is still listed on an individual node.</returns>
     private bool MoveSharedPatches(Dictionary<string, string> groups)
     {
         var shared = _spec.Find("patches") as YamlMappingNode ?? [];

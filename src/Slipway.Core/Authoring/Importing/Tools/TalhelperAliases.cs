@@ -9,7 +9,7 @@ namespace Slipway.Core.Importing.Tools;
 /// </summary>
 internal static class TalhelperAliases
 {
-    /// <summary>The keys of a deviceSelector, each with the property of a link in CEL.</summary>
+    /// <summary>The keys of a deviceSelector, each with the equivalent link property in a CEL expression.</summary>
     private static readonly (string Key, string Property)[] s_patterns =
     [
         ("hardwareAddr", "mac(link.hardware_addr)"),

@@ -41,7 +41,7 @@ internal static class TalhelperFiles
 
     /// <summary>
     /// Returns the path of a patch file. A file with variables or templates is copied with the values filled in;
-    /// <see cref="PatchTemplates"/> may undo that.
+    /// <see cref="PatchTemplates"/> may later replace such copies with one patch that uses variables.
     /// </summary>
     public static string PatchFile(string path, ToolDraft draft)
     {

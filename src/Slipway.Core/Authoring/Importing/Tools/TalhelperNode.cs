@@ -58,7 +58,7 @@ internal sealed class TalhelperNode
     /// <summary>True if the node's patches differ from those of its group and the cluster.</summary>
     public bool HasOwnPatches => _settings.Count + _patches.Count + _manifests.Count > 0 || _dropsGroupPatches;
 
-    /// <summary>Paths in the order in which talhelper applies them (pkg/generate/config.go).</summary>
+    /// <summary>Returns the paths of the node's patches, in the order in which talhelper applies them (pkg/generate/config.go).</summary>
     public List<string> Patches(IEnumerable<string> group, IEnumerable<string> global) =>
         [.. _settings, .. _dropsGroupPatches ? [] : group, .. _patches, .. global, .. _manifests];
 

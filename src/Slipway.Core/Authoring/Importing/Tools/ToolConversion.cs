@@ -11,7 +11,9 @@ namespace Slipway.Core.Importing.Tools;
 /// <param name="FileName">The file name to show in findings.</param>
 internal sealed record ToolConversion(string FileName, string Text, IToolFolder Folder, SopsReader? Sops)
 {
-    /// <summary>False leaves the interfaces and the component images in their patches.</summary>
+    /// <summary>
+    /// True to move the interface settings and component images from the patches to the spec; false to leave them in the patches.
+    /// </summary>
     public bool MovesOptionalSettings { get; init; } = true;
 
     /// <inheritdoc cref="ImportOutput.Marks"/>

@@ -95,7 +95,7 @@ internal sealed class ToolDraft
         }
     }
 
-    /// <summary>Writes a placeholder instead of a patch whose secrets cannot be resolved.</summary>
+    /// <summary>Writes a placeholder for a patch whose secrets cannot be resolved, and returns the placeholder's path.</summary>
     public string KeepEncrypted(string path) =>
         Output.KeepUnfinished(
             $"{Stem(path)}-decrypted",

@@ -4,7 +4,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
-/// <summary>Moves the install disk and the installer from a tool's patches into the spec, which no patch may contradict.</summary>
+/// <summary>
+/// Moves the install disk and the installer image from a tool's patches into the spec, because a patch must not contradict these spec keys.
+/// </summary>
 internal static class ToolInstall
 {
     private const string Kind = "UnattendedInstallConfig";
@@ -19,8 +21,8 @@ internal static class ToolInstall
         FindLast(patches, draft, "installer.image", "image").Text();
 
     /// <summary>Writes a node's 'install' key. As in Talos, a disk selector takes precedence over a device.</summary>
-    /// <param name="selector">From the tool's own file; a patch overrides it.</param>
-    /// <param name="device">From the tool's own file; a patch overrides it.</param>
+    /// <param name="selector">The disk selector from the tool's main config file; a patch overrides it.</param>
+    /// <param name="device">The install device from the tool's main config file; a patch overrides it.</param>
     public static YamlMappingNode Write(
         string node,
         IReadOnlyList<string> patches,
@@ -53,7 +55,10 @@ internal static class ToolInstall
         return YamlBuilder.Map((key, YamlBuilder.Text(value)), ("wipe", wipes ? YamlBuilder.True : null));
     }
 
-    /// <summary>Removes the install settings from all patches, where they would contradict the next edit of the spec.</summary>
+    /// <summary>
+    /// Removes the install settings from all patches. Left there, they would conflict with the spec as soon as its install settings are
+    /// edited.
+    /// </summary>
     public static void RemoveFromPatches(YamlMappingNode spec, ToolPatches patches, ImportOutput output)
     {
         foreach (var document in patches.Nodes.SelectMany(patches.GetDocuments))
@@ -99,7 +104,7 @@ internal static class ToolInstall
                     break;
                 case "grubUseUKICmdline" or "bootloader":
                 case "legacyBIOSSupport" when !Scalars.IsTrue(value):
-                    // UnattendedInstallConfig has the same effect.
+                    // These values need no import, because UnattendedInstallConfig already behaves this way.
                     break;
                 default:
                     output.LeaveOut($"{Old}.{key.KeyText()} cannot be combined with {Kind}, which the spec uses from Talos 1.14 on");

@@ -16,7 +16,9 @@ internal static class ToolNetwork
     private const string Ipv6Pods = "fc00:db8:10::/56";
     private const string Ipv6Services = "fc00:db8:20::/112";
 
-    /// <summary>Reports if the tool's files enable another CNI or kube-proxy, both of which a spec disables.</summary>
+    /// <summary>
+    /// Reports a CNI or kube-proxy that the tool's files enable. A Slipway spec disables both, because it installs Cilium.
+    /// </summary>
     /// <param name="plugin">The CNI that the tool's own file names.</param>
     public static void ReportPlugins(YamlMappingNode spec, string? plugin, ToolDraft draft)
     {

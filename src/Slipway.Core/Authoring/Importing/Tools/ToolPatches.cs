@@ -81,7 +81,8 @@ internal sealed class ToolPatches(YamlMappingNode spec, ToolDraft draft)
     }
 
     /// <summary>
-    /// Parses a patch for editing. An unfinished patch yields no documents, because an edited copy would lose the comment that marks it.
+    /// Parses a patch for editing. Returns no documents if the patch contains a placeholder, because an edited copy would lose the comment
+    /// that marks the patch as unfinished.
     /// </summary>
     private List<YamlMappingNode> Parse(string path) =>
         draft.Read(path).Contains(Placeholders.Disk, StringComparison.Ordinal)

@@ -24,7 +24,10 @@ internal static class ToolVersions
             ? YamlBuilder.Text($"{DraftVersions.ChooseCilium(kubernetes, talos)}")
             : null;
 
-    /// <summary>Sets configs.contract for files of Talos 1.13 or earlier, so that their patches stay valid after an upgrade.</summary>
+    /// <summary>
+    /// Sets configs.contract to v1.13 unless the spec uses Talos 1.14 or later, so that the imported patches stay valid after a Talos
+    /// upgrade.
+    /// </summary>
     public static void KeepConfigFormat(YamlMappingNode spec)
     {
         var versions = spec.Find("nodes").Maps().Prepend(spec).Select(owner => owner.FindPath("talos.version").Text());
@@ -34,7 +37,9 @@ internal static class ToolVersions
         }
     }
 
-    /// <summary>Removes the component images that only repeat kubernetes.version from the patches, and reports the others.</summary>
+    /// <summary>
+    /// Removes pinned Kubernetes component images from the patches if they only repeat kubernetes.version. Reports the pins that remain.
+    /// </summary>
     public static void RemovePins(YamlMappingNode spec, ToolPatches patches, ImportOutput output)
     {
         var version = spec.FindPath("kubernetes.version").Text();

@@ -17,7 +17,7 @@ internal static class TopfSpec
         var nodes = root.Maps("nodes").Select(node => Node.Read(node, patches)).ToList();
         var talos = FindTalosVersion(root, nodes, draft);
 
-        // A template may produce a different patch for each node, which must keep its position among the shared patches.
+        // A template may produce a different patch for each node. The patches are then listed per node, which preserves their order.
         var isShared = nodes.TrueForAll(node =>
             node.CommonPatches.SequenceEqual(nodes[0].CommonPatches)
             && node.RolePatches.SequenceEqual(FindRolePatches(nodes, node.IsControlPlane))

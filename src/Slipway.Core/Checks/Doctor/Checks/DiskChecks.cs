@@ -152,7 +152,9 @@ internal static partial class DiskChecks
     [GeneratedRegex("""["']([^"'\\]*)["']\s+in\s+disk\.symlinks""", RegexOptions.CultureInvariant)]
     private static partial Regex Symlink();
 
-    /// <summary>Matches operators (or, conditional, negation) with which not every comparison has to be true.</summary>
+    /// <summary>
+    /// Matches the CEL operators (or, conditional, negation) that let an expression be true although one of its comparisons is false.
+    /// </summary>
     [GeneratedRegex(@"\|\||\?|!\s*\(", RegexOptions.CultureInvariant)]
     private static partial Regex Choice();
 

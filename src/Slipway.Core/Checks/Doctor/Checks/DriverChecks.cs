@@ -56,8 +56,8 @@ internal static class DriverChecks
             : null;
 
     /// <summary>
-    /// True if a blank machine is being installed for the first time. Only then is a problem a failure: other machines may already run with
-    /// these settings, and the check must not block their repair.
+    /// True if Talos is about to be installed on a blank machine. Only then does a driver problem fail the check: other machines may
+    /// already run with these settings, and the check must not block their repair.
     /// </summary>
     private static bool IsNew(NodeSubject subject) => subject is { Stage: CheckStages.BlankMachine, GetsInstalled: true };
 
@@ -73,7 +73,8 @@ internal static class DriverChecks
         var isMain = IsMain(subject, nic);
         if (isMain && subject.WantsFilter && XdpSlots.Choose(subject.Node) == XdpSlots.Own)
         {
-            // The filter falls back to tc, but a run that installs the machine would then fail its final checks.
+            // Without native XDP the filter falls back to tc. Require native XDP for a new machine anyway, because the fallback would fail
+            // the run's final checks.
             yield return new(XdpProgram.WithFragments, IsNew(subject), "accept tc with 'xdpSlot: tcx' in the node's profile");
         }
 

@@ -51,8 +51,8 @@ internal static class FirstBootChecks
     }
 
     /// <summary>
-    /// Checks that the machine can be upgraded from the installer image in the spec, which it installs first, to its installer archive. An
-    /// upgrade that loses part of the image is refused.
+    /// Checks that the upgrade from the first installer image to the spec's installer archive will be accepted. A blank machine installs
+    /// that image first, and Slipway refuses an upgrade that would lose part of its content.
     /// </summary>
     public static IEnumerable<Verdict> CheckArchive(NodeSubject subject)
     {
@@ -73,7 +73,7 @@ internal static class FirstBootChecks
         }
     }
 
-    /// <summary>Returns what the first installer adds to Talos, or null if that is unknown.</summary>
+    /// <summary>Returns the schematic of the installer image that the machine installs first; null if it is unknown.</summary>
     private static Schematic? FindFirstSchematic(NodeImage image, BootObservation medium)
     {
         if (image.ReferenceSchematic is { } schematic)

@@ -333,9 +333,9 @@ internal static class KernelChecks
     }
 
     /// <summary>
-    /// Checks an XPS mask that differs from the config. mlx5 and ice set their own masks when the queues change, and Talos writes channels
-    /// and /sys in no fixed order. The driver's masks also spread the CPUs over the queues, which satisfies a profile, so only a mask from
-    /// a patch causes a warning.
+    /// Checks an XPS mask that differs from the config. The mlx5 and ice drivers overwrite the mask when the queues change, which Talos may
+    /// do after it has written the mask. The driver's mask passes if the profile set the expected mask, because both spread the CPUs over
+    /// the queues. A mask from a config patch causes a warning.
     /// </summary>
     private static Verdict JudgeDriversMask(NodeSubject subject, KernelSetting setting, string found) =>
         Mask(found).Length > 0 && IsSetByProfile(subject, setting)

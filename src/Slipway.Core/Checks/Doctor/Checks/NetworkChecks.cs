@@ -111,7 +111,7 @@ internal static class NetworkChecks
 
         if (subject.Spec is not null && subject.Seen.Links.FirstOrDefault(link => link.Name == CiliumLink) is { } cilium)
         {
-            // This also holds with a tunnel, because Cilium lowers the MTU of routes, not of its links.
+            // The MTU must match with a tunnel too, because Cilium then lowers the MTU of its routes, not of its links.
             var wanted = PodRouting.For(subject.Spec).Mtu;
             yield return PassIf(
                 cilium.Mtu == wanted,

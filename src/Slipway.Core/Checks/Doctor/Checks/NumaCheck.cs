@@ -109,7 +109,7 @@ internal static class NumaCheck
             return Pass("a NUMA node", $"{nic.Name} on node {at} of {nodes}", nic.Name);
         }
 
-        // The packets of a validator on several NUMA nodes cross between them anyway.
+        // If the validator's CPUs span several NUMA nodes, packets cross between those nodes wherever the NIC is.
         var spansNodes = cpus.Workload.Intersect(near).Count > 0 && cpus.Workload.Except(near).Count > 0;
         // A bond may have a NIC on each NUMA node, so it is enough that some network CPUs are local to this NIC.
         return PassIf(

@@ -45,7 +45,7 @@ internal static class SriovChecks
             return Unknown($"{Offered(nic)}: {file.Problem ?? "not a number"}", nic.Name);
         }
 
-        // The kernel links a device to its group only while an IOMMU serves it, also in passthrough mode (drivers/iommu/iommu.c).
+        // A device has an iommu_group symlink only while an IOMMU manages it, including in passthrough mode (drivers/iommu/iommu.c).
         return subject.Folder(Device(nic))?.Contains("iommu_group") switch
         {
             null => Unknown($"{Device(nic)} cannot be listed", nic.Name),

@@ -230,7 +230,7 @@ internal static class TalosChecks
             return Pass(wanted.ToString(), version.ToString());
         }
 
-        // The booted Talos validates the first config, including the version of the kubelet.
+        // The Talos version on the boot medium validates the first config, and rejects a kubelet version that it does not support.
         var booted = TalosRelease.Assume(version);
         if (subject.Spec is { } spec && !booted.Supports(spec.Kubernetes))
         {
@@ -252,8 +252,8 @@ internal static class TalosChecks
     }
 
     /// <summary>
-    /// Returns advice on booting another Talos image. Every ISO sets talos.halt_if_installed, but the boot menu entry that wipes the system
-    /// disk runs before that check (Talos: pkg/imager/imager.go, v1alpha1_sequencer.go).
+    /// Returns advice on booting another Talos image. An ISO halts if Talos is already on a disk (talos.halt_if_installed), so the advice
+    /// is then to use the ISO's 'Reset' entry, which wipes the disk before that check (Talos: pkg/imager/imager.go, v1alpha1_sequencer.go).
     /// </summary>
     private static string BootFromImage(NodeSubject subject, string version) =>
         subject.Seen.Boot is null && !subject.Seen.Disks.Any(disk => disk.IsSystemDisk)
@@ -353,8 +353,9 @@ internal static class TalosChecks
     }
 
     /// <summary>
-    /// Predicts missing extensions from the spec's image. A service's name may differ from its extension's (iscsi-tools provides iscsid),
-    /// so an image with other extensions only causes a warning, and only for newly configured services.
+    /// Predicts which services will lack their extension in the spec's image. A service's name may differ from its extension's (iscsi-tools
+    /// provides iscsid). If the image has any extensions, a service without a matching name therefore causes only a warning, and only if it
+    /// is newly configured.
     /// </summary>
     private static IEnumerable<Verdict> PredictMissingExtensions(NodeSubject subject, List<string> services)
     {

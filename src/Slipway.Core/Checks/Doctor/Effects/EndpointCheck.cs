@@ -88,7 +88,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
 
         if (silence.Kind != EndpointOutageKind.Refused && UnassignedEndpoint.Find(desired, observed) is { } free)
         {
-            // A load balancer may drop packets until it has a backend.
+            // Only warn if the evidence is inconclusive: a load balancer may drop packets until it has a backend.
             return observed.Cluster.ApiReady || (silence.Kind == EndpointOutageKind.Vacant && free.IsOnLink)
                 ? Verdict.FailWithStep(expected, free.Cause, free.SuggestFix(desired.Spec, observed))
                 : Verdict.Warn(expected, free.Cause, free.Fix);

@@ -29,7 +29,8 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
             {
                 log.Notice($"{checkup.Node}: {line}", warning: true);
 
-                // A run limited to selected steps, such as a repair, must not stop because the NIC of an already running node rejects XDP.
+                // In a run that is limited to selected steps, such as a repair, ignore a failed XDP driver check unless the run installs
+                // that node.
                 var isBeside = desired.Steps is not null && line.Check == DriverChecks.Xdp.Id && !latest.IsInstalledNow(checkup.Node);
 
                 // If a node has become unreachable, the phase that needs it reports the failure.

@@ -17,7 +17,7 @@ namespace Slipway.Core.Flows.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan back)
 {
-    /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
+    /// <summary>The maximum number of flows to read from one node's buffer. A flow takes about 2 KB.</summary>
     private const int MaxFlows = 2000;
 
     /// <summary>
@@ -33,8 +33,8 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     internal JsonObject Values { get; init; } = [];
 
     /// <summary>
-    /// The time since the network policies last changed; null if unlimited. Older flows do not count towards the coverage, because the
-    /// current policies did not evaluate them.
+    /// The time since the network policies last changed; null if the spec has none. Older flows do not count towards the covered time span,
+    /// because the current policies did not evaluate them.
     /// </summary>
     internal FlowTimeLimit? Judged { get; init; }
 
@@ -193,14 +193,14 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 }
 
 /// <param name="Silent">The number of nodes that did not respond.</param>
-/// <param name="Notes">Missing data, with reasons.</param>
+/// <param name="Notes">Messages that say which data is missing, and why.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes)
 {
     /// <summary>The entries of <see cref="Notes"/> in structured form.</summary>
     internal IReadOnlyList<FlowGap> Gaps { get; init; } = [];
 
-    /// <summary>The coverage of each node that responded. Only the first call fills it.</summary>
+    /// <summary>How much of the requested time span each responding node's flows cover. Only the first read sets it.</summary>
     internal IReadOnlyList<FlowCoverage> Coverage { get; init; } = [];
 
     /// <summary>The time span that is covered on every node that responded.</summary>

@@ -32,7 +32,9 @@ internal sealed class HarmfulChangesCheck(
             run.Log
         );
 
-    /// <summary>Queries etcd, Kubernetes and helm if they are reachable now; the phases that need them ask again.</summary>
+    /// <summary>
+    /// Runs the check after querying etcd, Kubernetes and Helm. Unreachable ones are skipped; the phases that need them query them again.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await nodeFacts.ObserveEtcdAsync(cancellationToken);

@@ -29,7 +29,7 @@ internal static class CiliumCriteria
             answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.ActiveNodes.Count))
         )
         {
-            // NodesConnected checks this, and waits for fresh probe results.
+            // A run checks this in NodesConnected instead, which waits for fresh probe results.
             AfterRun = _ => FailureImpact.JudgedApart,
         },
         new("cilium.programs", "eBPF programs forward packets on all nodes", answers =>

@@ -37,7 +37,7 @@ internal static class ConnectivityCriteria
         ),
     ];
 
-    /// <summary>Returns a "skipped" proof if probe pods were not requested; otherwise null.</summary>
+    /// <summary>Returns a "skipped" result if probe pods were not requested; otherwise null.</summary>
     public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) => answers.Probes is null ? [SkipWithoutProbes()] : null;
 
     public static Proof SkipWithoutProbes() => Proof.From(null, Verdict.Skipped("this needs probe pods, which --passive leaves out"));

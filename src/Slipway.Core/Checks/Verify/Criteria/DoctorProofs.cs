@@ -2,7 +2,7 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Proofs taken from the doctor's existing node results.</summary>
+/// <summary>Converts results of the doctor's node checks into evidence (proofs) for 'slipway verify'.</summary>
 internal static class DoctorProofs
 {
     private const string Command = "slipway doctor";
@@ -11,7 +11,7 @@ internal static class DoctorProofs
     public static IEnumerable<Proof> Find(ClusterAnswers answers, params string[] checks) =>
         Find(answers, lines => Judge(lines, CheckOutcome.Fail, CheckOutcome.Warn), checks);
 
-    /// <summary>Returns the proofs of these checks, and accepts warnings as passed.</summary>
+    /// <summary>Converts the results of these doctor checks into proofs, counting a warning as a pass.</summary>
     public static IEnumerable<Proof> FindWorking(ClusterAnswers answers, params string[] checks) =>
         Find(answers, lines => Judge(lines, CheckOutcome.Fail), checks);
 

@@ -98,8 +98,8 @@ internal static class FilterCriteria
             };
 
     /// <summary>
-    /// Checks one node's protection. An older agent that is in the right mode and only waits for a stake table matches the spec, so it does
-    /// not fail.
+    /// Checks that one node's filter protects it. An older agent that is in the right mode but still needs a stake table does not fail,
+    /// because it matches the spec.
     /// </summary>
     private static Verdict JudgeProtection(ClusterSpec spec, NodeSpec node, FilterStatus status)
     {

@@ -23,7 +23,7 @@ internal static class NodeCriteria
             : Verdict.NotApplicable("no problems are known; finding pending changes needs a spec");
 
     private static Verdict JudgePhases(Plan plan) =>
-        // A missing node counts as an unknown part or as a pending install.
+        // Ignore problems about missing nodes. The plan already reports such a node as unobserved or as waiting to be installed.
         JudgePlan(plan with { Problems = [.. plan.Problems.Where(problem => !problem.IsMissingNode)] });
 
     private static Verdict JudgePlan(Plan plan) =>

@@ -10,7 +10,8 @@ internal static class ObservabilityCriteria
     [
         new("hubble.flows", "Hubble shows the flows of all nodes", JudgeRelay)
         {
-            // If every node is connected, the failure is only missing flows, which is normal for a quiet cluster without trace events.
+            // Only warn if Cilium's pods may be missing, or if the relay is connected to every node. In the second case only flows are
+            // missing, which is normal for a quiet cluster without trace events.
             AfterRun = answers =>
                 answers.MayLackPods || answers.HubbleNodes.Value?.Count(node => node.IsConnected) >= answers.Nodes.Count
                     ? FailureImpact.Warns
@@ -110,7 +111,9 @@ internal static class ObservabilityCriteria
             ? Verdict.Counted(metrics.Where(sample => sample.Name == expected).Sum(sample => sample.Value), $"in {expected}")
             : Verdict.Fail($"{expected} is missing", "enable prometheus and hubble.metrics in cilium.values, then run 'slipway up'");
 
-    /// <summary>Returns a "not applicable" proof if Hubble or its feature at <paramref name="path"/> is disabled; otherwise null.</summary>
+    /// <summary>
+    /// Returns a "not applicable" result if Hubble or its feature at <paramref name="path"/> is disabled; otherwise null.
+    /// </summary>
     public static Proof? Off(ClusterAnswers answers, string path)
     {
         var values = new ValueReader(answers.Desired.CiliumValues);

@@ -15,12 +15,12 @@ internal static class SecurityCriteria
     [
         new("policies.in-force", "Network policies are applied to all nodes that they select", JudgeInForce)
         {
-            // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
+            // Only warn: the run has already checked this in PoliciesInForce, which takes an active 'slipway policy audit' into account.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("policies.blocking", "Validators' nodes drop traffic that no policy allows", JudgeBlocking)
         {
-            // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
+            // Only warn: the run has already checked this in PoliciesInForce, which takes an active 'slipway policy audit' into account.
             AfterRun = _ => FailureImpact.Warns,
         },
         new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot)
@@ -192,11 +192,11 @@ internal static class SecurityCriteria
         return answers.Nodes.Where(node => names.Contains(node.Node));
     }
 
-    /// <summary>Returns a "not applicable" proof if policies are disabled or there is no validator node.</summary>
+    /// <summary>Returns a "not applicable" result if policies are disabled or there is no validator node; otherwise null.</summary>
     private static IEnumerable<Proof>? WithoutValidators(ClusterAnswers answers) =>
         Validators(answers).Any() ? null : [NothingToGuard(answers)];
 
-    /// <summary>Returns a "not applicable" proof unless policies are to be enforced on a validator node.</summary>
+    /// <summary>Returns null if the spec enforces policies on a validator node; otherwise a "not applicable" result.</summary>
     private static IEnumerable<Proof>? WithoutEnforcement(ClusterAnswers answers)
     {
         if (WithoutValidators(answers) is { } notApplicable)
@@ -208,8 +208,8 @@ internal static class SecurityCriteria
     }
 
     /// <summary>
-    /// Returns a proof that says why no probe pod tested the policies; null if the test ran. Audit mode yields "not applicable", and takes
-    /// precedence over "skipped" for missing probe pods.
+    /// Returns a result that says why no probe pod tested the policies; null if the test ran. The result is "not applicable" in audit mode,
+    /// and otherwise "skipped" if probe pods were not requested.
     /// </summary>
     private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
         CiliumPlanner.IsAudit(answers.Desired.CiliumValues)

@@ -16,7 +16,10 @@ internal sealed class DeniedFlowTracer(
     TimeProvider time
 )
 {
-    /// <summary>The port of the discard service. Audit mode allows the connection, and on this port it disturbs no program.</summary>
+    /// <summary>
+    /// The port of the discard service (RFC 863). In audit mode the test connection is not blocked, so it must use a port where it disturbs
+    /// no program.
+    /// </summary>
     private const int Port = 9;
 
     /// <summary>

@@ -6,7 +6,9 @@ using Slipway.Core.Probes.Effects;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Runs a <see cref="GuardTrial"/> from two short-lived pods. The test traffic goes only to the tested node.</summary>
+/// <summary>
+/// Runs a load test of one node's XDP filter (<see cref="GuardTrial"/>) from two short-lived pods. The test traffic goes only to that node.
+/// </summary>
 internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, DesiredState desired, IFacts latest, TimeProvider time)
 {
     private const string OverflowPod = "overflow";
@@ -69,7 +71,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
                 return NotMeasured(problem);
             }
 
-            // With a planned load, the count is of datagrams. Without a planned load, it is of connection attempts.
+            // 'sent' counts datagrams if a UDP load was planned, and connection attempts otherwise.
             var trial = load is null
                 ? new GuardTrial(before, after, sent) { Overflowed = overflowed }
                 : new GuardTrial(before, after, 0) { Datagrams = sent, Overflowed = overflowed };

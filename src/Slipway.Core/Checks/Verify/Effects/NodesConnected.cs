@@ -47,7 +47,9 @@ internal sealed class NodesConnected(
         }
     }
 
-    /// <summary>Creates the condition, except for the daemon's repairs, which must not fail because of an unrelated fault.</summary>
+    /// <summary>
+    /// Creates the connectivity condition. Returns none for the daemon's repairs, which must not fail because of an unrelated fault.
+    /// </summary>
     public IEnumerable<Condition> Create() =>
         clock.Options.Supervisor is null
         && desired.NodesInScope.Count > 0

@@ -73,8 +73,8 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     }
 
     /// <summary>
-    /// Returns the state to wait for. It excludes changes outside the run's scope: policies that do not exist yet, and an audit or
-    /// enforcement mode that the Cilium release does not have yet.
+    /// Returns the desired state to wait for, without the changes that this run does not apply: new policies, and a switch of the Cilium
+    /// release between audit and enforcement mode.
     /// </summary>
     private DesiredState Expected() =>
         desired with
