@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Configs.Generation;
 
 namespace Slipway.Core.Validators;
 
