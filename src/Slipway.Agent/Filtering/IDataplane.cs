@@ -6,7 +6,8 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// The filter in the kernel, as the agent's loop sees it. Every call may throw an XdpException; the loop reports it and retries.
+/// The interface through which the agent's loop controls the packet filter in the kernel. Every call except <see cref="SetFloods"/> may
+/// throw an XdpException; the loop reports the error and retries.
 /// </summary>
 internal interface IDataplane : IDisposable
 {

@@ -27,7 +27,10 @@ internal sealed record ArmingReport
 
     public LossStatus? Lost { get; init; }
 
-    /// <summary>Packets to guarded ports, the largest row first.</summary>
+    /// <summary>
+    /// The packet counts of the ports that the filter protects, with one row per port role and peer group. The row with the most packets
+    /// comes first.
+    /// </summary>
     public IReadOnlyList<PortTraffic> Traffic { get; init; } = [];
 
     public IReadOnlyList<DropRow> Drops { get; init; } = [];
@@ -104,5 +107,8 @@ internal sealed record PortTraffic(PortRole Role, PeerGroup Group, ulong Packets
 
 internal sealed record DropRow(PortRole Role, PeerGroup Group, Reason Reason, ulong Packets);
 
-/// <param name="Decision">The most favorable decision that is still possible with this finding. Informational findings use Safe.</param>
+/// <param name="Decision">
+/// What this finding alone says about whether it is safe to start dropping. The report uses the worst decision of all its findings, so a
+/// purely informational finding uses Safe.
+/// </param>
 internal sealed record ArmingFinding(ArmingDecision Decision, string Message, string Fix);

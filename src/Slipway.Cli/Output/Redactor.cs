@@ -8,8 +8,9 @@ using Slipway.MachineConfig;
 namespace Slipway.Cli.Output;
 
 /// <summary>
-/// Removes secrets from output, as a second line of defence after the type <see cref="Sensitive"/>. Finds the secrets of the run, also
-/// in base64 and JSON-escaped, each line of PEM texts, and the keys and tokens inside configs. Thread-safe.
+/// Masks registered secrets in output, in case one leaks despite being wrapped in <see cref="Sensitive"/>. A secret is matched as plain
+/// text, in base64 and in JSON-escaped form; a PEM block is also matched line by line. If a whole config file is registered, only the keys,
+/// tokens and secrets in it are masked. Thread-safe.
 /// </summary>
 public sealed partial class Redactor
 {
@@ -78,7 +79,8 @@ public sealed partial class Redactor
     }
 
     /// <summary>
-    /// Returns a short substring for a quick pre-check. Building a search for whole keys would take longer than most commands run.
+    /// Returns the middle <see cref="Shortest"/> characters of a secret. <see cref="Redact"/> searches for these fragments first, to skip
+    /// text that contains no secret. Building that search index from whole secrets would take longer than most commands run.
     /// </summary>
     private static string Middle(string secret) => secret.Substring((secret.Length - Shortest) / 2, Shortest);
 

@@ -4,8 +4,9 @@ using Slipway.Core.Validators;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Queries all nodes for validators after each check, and polls the known validators between checks, because no watch reports their slots.
-/// Checks do not wait for it, because measuring slots takes seconds.
+/// Keeps the daemon's validator reports and metrics up to date. After each of the daemon's cluster checks, it queries all nodes to discover
+/// validators. Between checks it polls the known validators, because no watch reports their slot progress. It runs in its own loop, because
+/// measuring slot progress takes seconds and must not delay the checks.
 /// </summary>
 internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics metrics, TimeProvider time)
 {

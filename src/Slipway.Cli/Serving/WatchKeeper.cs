@@ -56,7 +56,8 @@ internal sealed partial class WatchKeeper(
     }
 
     /// <summary>
-    /// Stops all watches before their connections close. Keeps their states, so that reconnecting does not trigger a check.
+    /// Stops all watches; call it before closing the connections that they use. Each watch's last state is kept, so a watch that reopens
+    /// with the same state is not reported as changed, and triggers no needless check of the cluster.
     /// </summary>
     public void Suspend()
     {

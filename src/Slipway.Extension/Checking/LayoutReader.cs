@@ -61,7 +61,7 @@ internal sealed class LayoutReader(ILayoutSource source, CheckLimits limits, Fin
             }
             else if (descriptor.Platform is not { Os: "unknown" })
             {
-                // Skip attestations, which have an unknown platform.
+                // Collect only real images. An entry whose OS is "unknown" is a build attestation, and is left out.
                 manifests.Add(descriptor);
             }
         }
@@ -103,7 +103,8 @@ internal sealed class LayoutReader(ILayoutSource source, CheckLimits limits, Fin
             Compressed = manifest.Layers.Sum(layer => layer.Size),
             Unpacked = _unpacked - before,
         };
-        // Skip the content checks: they would report missing files, although the layer is the problem.
+        // Check the image's files only if all layers were read. Otherwise the files of an unread layer would be reported as missing,
+        // although the real problem is the layer.
         return complete ? new ContentCheck(tree, limits, findings).Apply(image, talos) : image;
     }
 

@@ -1,12 +1,17 @@
 namespace Slipway.Xdp.Chaining;
 
-/// <summary>The result of checking an XDP slot in follow mode, with the program of the slot's owner.</summary>
+/// <summary>
+/// The result of checking an interface's XDP slot (its attachment point for an XDP program) in follow mode. In this mode another
+/// application owns the slot, and the filter inserts itself in front of that application's program.
+/// </summary>
 /// <param name="Outcome">The state found and the action taken.</param>
 /// <param name="Program">The name of the owner's program, cut to 15 characters; empty where there is none.</param>
 /// <param name="ProgramId">The id of the owner's program; 0 if there is none.</param>
 public sealed record FollowReport(FollowOutcome Outcome, string Program, uint ProgramId)
 {
-    /// <summary>Why the filter is not chained in front of an owner's program; empty if it is.</summary>
+    /// <summary>
+    /// The reason why the filter does not run in front of another application's XDP program; empty if the filter does run there.
+    /// </summary>
     public string Why =>
         Outcome switch
         {

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Failures;
 
 /// <summary>
-/// Work that advice asks the operator to do by hand. In the seeded tests, a simulated operator performs these steps to check that the
-/// advice leads to a healthy cluster.
+/// A machine-readable form of an action that Slipway advises the operator to perform by hand, such as powering on a machine. In the seeded
+/// random tests, a simulated operator performs these steps to check that following the advice leads to a healthy cluster.
 /// </summary>
 internal abstract record ManualStep
 {

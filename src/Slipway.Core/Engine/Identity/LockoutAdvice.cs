@@ -7,7 +7,8 @@ namespace Slipway.Core.Observing;
 internal static class LockoutAdvice
 {
     /// <summary>
-    /// If no node responds, prefixes the step for an unreachable node with advice to check this computer's network access.
+    /// If neither the Kubernetes API nor any node responds, prepends advice to check this computer's network access to
+    /// <paramref name="step"/>, the suggested fix for an unreachable node. Otherwise returns the step unchanged.
     /// </summary>
     public static NextStep AddChecks(NextStep step, ClusterSpec spec, ObservedState observed)
     {

@@ -21,7 +21,7 @@ internal enum Risks
     /// <summary>Changes disks, keys or a node's name: data or the node itself may be lost for good.</summary>
     Data = 16,
 
-    /// <summary>Removes or lowers something that a validator on the node may need.</summary>
+    /// <summary>Removes a setting, lowers a limit or tightens the XDP filter, any of which may harm a validator on the node.</summary>
     Validator = 32,
 
     /// <summary>Slipway does not know the setting's effect, for example because a future Talos version introduced it.</summary>
@@ -35,7 +35,8 @@ internal enum Risks
 /// <param name="Before">Null when the setting is added.</param>
 /// <param name="After">Null when the setting is removed.</param>
 /// <param name="Shown">
-/// The change as a plan displays it. Settings that are added or removed with the same map or document share one instance.
+/// The entry that the plan displays for this change. When a whole map or document is added or removed, all its settings share one instance,
+/// so that the plan displays a single entry for them.
 /// </param>
 internal sealed record PlannedChange(string Path, Sensitive? Before, Sensitive? After, ConfigChange Shown)
 {

@@ -3,7 +3,10 @@ using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Checks that no packet is lost between the wire and the kernel, by the counters that the NIC's driver uses.</summary>
+/// <summary>
+/// Warns if a NIC's errors, overruns and drops exceed 1 in 100,000 received packets. Which counters indicate packet loss depends on the
+/// NIC's driver.
+/// </summary>
 internal static class LinkErrorsCheck
 {
     private const string Uptime = "/proc/uptime";

@@ -21,7 +21,9 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     /// <summary>Observes the nodes and plans the restore. Changes nothing.</summary>
     /// <param name="dead">The names of nodes that are permanently gone.</param>
     /// <exception cref="SlipwayException">
-    /// Unsafe: the snapshot belongs to another cluster, a node declared dead responds, or no control plane is left.
+    /// Unsafe: for example, the snapshot belongs to another cluster, a node declared dead responds, or etcd has no node to start on. If no
+    /// configured control plane is left, the restore plans to install the blank control planes whose fingerprints are confirmed, and is
+    /// refused if there are none.
     /// </exception>
     public static Task<EtcdRestore> PrepareAsync(
         RunContext run,

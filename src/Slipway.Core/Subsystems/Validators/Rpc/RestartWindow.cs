@@ -15,8 +15,8 @@ internal static class RestartWindow
     public static readonly TimeSpan ShortestSlot = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Agave's longest slot time, which limits the measured slot time. Longer slots are temporary delays, and the cluster may return to its
-    /// normal pace at any moment.
+    /// An upper bound for the slot time: the longest that Agave defines. A longer measured slot time is reduced to this value. Such a
+    /// slowdown is temporary and may end at any moment, so relying on it would overestimate the time until the next leader slot.
     /// </summary>
     public static readonly TimeSpan LongestSlot = TimeSpan.FromMilliseconds(400);
 
@@ -36,7 +36,10 @@ internal static class RestartWindow
     /// Checks whether waiting for a gap between leader slots is pointless. Gaps beyond the end of the schedule are assumed to resemble the
     /// known gaps.
     /// </summary>
-    /// <returns>The longest gap that begins within the timeout, if it is too short; otherwise null.</returns>
+    /// <returns>
+    /// The duration of the longest gap that begins before the timeout, if even that gap is too short for a restart. Null if waiting may
+    /// succeed.
+    /// </returns>
     public static TimeSpan? FindShortGap(long slot, LeaderSchedule schedule, TimeSpan slotTime, RestartWindowOptions options)
     {
         var last = slot + (long)(options.Timeout / slotTime);

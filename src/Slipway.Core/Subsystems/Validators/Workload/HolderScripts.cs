@@ -1,8 +1,9 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The scripts that read and write a <see cref="HolderRecord"/> in a validator's container. They are the only protection against two
-/// holders or a stale vote history, because the client prevents neither.
+/// The scripts that read and write a <see cref="HolderRecord"/> in a validator's container. The record says whether the pod is the holder,
+/// which votes with the staked identity, or a spare. Only these scripts prevent two pods from holding the identity at once, or a pod from
+/// voting with an outdated vote history: the validator client checks for neither.
 /// </summary>
 internal static class HolderScripts
 {
@@ -19,7 +20,7 @@ internal static class HolderScripts
     /// <summary>The prefix of the holder record's file name. The rest of the name comes from <see cref="KeyOf"/>.</summary>
     public const string RecordFile = "slipway-holder-";
 
-    /// <summary>The script name ($0) of the steps.</summary>
+    /// <summary>The name that <c>bash -c</c> receives as <c>$0</c>, before the script's own arguments.</summary>
     public const string Name = "slipway-holder";
 
     /// <summary>The placeholder for a missing record.</summary>
@@ -33,9 +34,11 @@ internal static class HolderScripts
     public const string Revoked = "revoked\n";
 
     /// <summary>
-    /// The script that chooses the identity at startup. It runs before <see cref="ValidatorScripts.Start"/>, with the same arguments and
-    /// the variable <c>key</c>. A holder whose record was revoked while its machine was off permanently becomes a spare. A holder waits
-    /// while the ConfigMap that would revoke its record is unavailable.
+    /// The script that chooses the staked or the unstaked identity at startup. It runs before <see cref="ValidatorScripts.Start"/>, with
+    /// the same arguments, and with the shell variable <c>key</c> set to the result of <see cref="KeyOf"/>. A holder record is revoked if
+    /// its term (the switch counter) is lower than the term in the validator's ConfigMap, for example after a failover while the machine
+    /// was off. The script then rewrites the record, so that later starts are also as a spare. If the ConfigMap is missing, a holder waits
+    /// for it, because the script cannot tell whether the record is revoked.
     /// </summary>
     public static string Choose { get; } = ScriptFiles.Read("choose.sh");
 
@@ -46,7 +49,8 @@ internal static class HolderScripts
     /// <list type="bullet">
     /// <item><c>record</c> writes the record of a client that has the identity, and <c>spare</c> the record of a client without it.</item>
     /// <item><c>prepare</c> does the same as <c>spare</c>, and checks that the client could take the identity.</item>
-    /// <item><c>release</c> gives up the identity, and prints the vote history once it has not changed for more than a slot.</item>
+    /// <item><c>release</c> gives up the identity, and prints the vote history once two reads, 0.3 seconds apart, are equal. It waits
+    /// because the client's voting thread changes identity asynchronously. If there is no vote history, it does not wait.</item>
     /// <item><c>take</c> reads the vote history up to the line <c>end</c>. If there is none, the client is told not to require one.</item>
     /// </list>
     /// The record is written to disk before the identity changes, so a pod that restarts at any moment agrees with the record.
@@ -57,7 +61,8 @@ internal static class HolderScripts
     public static string Show { get; } = ScriptFiles.Read("show.sh");
 
     /// <summary>
-    /// The script that kills a client. It prints <see cref="Revoked"/> if it also changed the holder record to a spare's.
+    /// The script that kills the validator client. It first tries to rewrite the holder record, so that the container restarts as a spare,
+    /// and prints <see cref="Revoked"/> if that write succeeded.
     /// </summary>
     public static string Kill { get; } = ScriptFiles.Read("kill.sh");
 

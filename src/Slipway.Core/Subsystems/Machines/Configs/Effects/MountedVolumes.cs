@@ -60,7 +60,8 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
     }
 
     /// <summary>
-    /// Suggests how to fix the unmounted volumes. Returns null if neither the disks nor a pending change explain the problem.
+    /// Suggests a fix for the first possible cause that applies: a disk in the spec is missing, a volume awaits a config change, or an
+    /// unmounted volume has no disk in the spec. Returns null if none applies, or if the node's disks are unknown.
     /// </summary>
     private NextStep? SuggestStep(NodeSpec node, IEnumerable<string> unmounted)
     {
@@ -92,7 +93,8 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
             return NextStep.Run(AdvisedCommand.Up);
         }
 
-        // Only a config patch can put a volume on the system disk.
+        // A volume that is not listed under the node's disks in the spec comes from a config patch. Only such a volume can be on the system
+        // disk, where the EPHEMERAL partition may have left no space for it.
         return unmounted.Except(node.Disks.Keys).Any()
             ? new(
                 "if the volume is meant for the system disk, limit EPHEMERAL with a VolumeConfig, which takes effect only with the wipe of",

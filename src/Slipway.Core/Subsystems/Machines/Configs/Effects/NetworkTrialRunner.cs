@@ -15,7 +15,9 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
     public static NetworkTrialRunner For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Wanted, run.Log, run.Clock);
 
     /// <exception cref="SlipwayException">
-    /// Unsafe: the node was unreachable and reverted the settings. TimedOut: the node stayed unreachable after the trial.
+    /// Unsafe: the node reverted the settings, because they were not confirmed in time: the node was unreachable, the config was not
+    /// active, or a link still had the wrong MTU. TimedOut: the node stayed unreachable after the trial. Unreachable or TimedOut: every
+    /// attempt to send the config lost its connection. WrongNode: another machine responded at the node's address.
     /// </exception>
     /// <param name="config">The config whose network settings are tested.</param>
     public async Task RunAsync(NodeSpec node, Sensitive config, NetworkTrial trial, CancellationToken cancellationToken)
@@ -36,7 +38,9 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length / 4), clock.Time, cancellationToken);
             var seen = await LookAsync(node, cancellationToken);
 
-            // Resend only if the trial is known to be inactive, because a second trial would revert to the first trial's config.
+            // The connection was lost while sending, so the config may or may not have arrived. Resend only if the node responds and the
+            // config is not active. If a trial were already running, a second trial would revert to the untested config of the first,
+            // instead of to the node's original config.
             if (lost is not null && seen.Mode == NodeMode.Configured && !IsActive(seen, config))
             {
                 NodeConnector.Identify(node, seen);

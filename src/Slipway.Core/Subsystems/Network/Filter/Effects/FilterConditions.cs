@@ -11,7 +11,10 @@ namespace Slipway.Core.Filter.Effects;
 /// </summary>
 internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, RunClock clock)
 {
-    /// <summary>The maximum number of nodes to list by name. For more nodes, only the count is shown.</summary>
+    /// <summary>
+    /// The maximum number of nodes that a message names. With more nodes, the condition's title shows only their count, and its verdict
+    /// reports the problems of only this many nodes.
+    /// </summary>
     private const int Named = 3;
 
     public static FilterConditions For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Clock);
@@ -89,7 +92,8 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 return Verdict.Waiting($"{node.Name}: {first}", node.Name) with { Fix = FilterJudge.SuggestRestart(node) };
             }
 
-            // An old agent without a stake table cannot provide full protection. The run continues, but does not report the mode as active.
+            // An old agent cannot drop floods unless it has a usable stake table. Report such a node as skipped: the run continues, but
+            // does not claim that the desired mode is active. Observe mode drops nothing, so it is not affected.
             var protection = FilterStatus.Read(file.Text!)!.DecideProtection();
             var isHindered = desired.Spec.Xdp.Mode != FilterMode.Observe && protection.NeedsUpgrade;
             return isHindered ? Verdict.Skipped($"{node.Name} is {protection.Label}") : Verdict.Met;

@@ -4,7 +4,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Executes the moves of one switch, each as a sequence of steps and waits. The caller holds the validator's lock.</summary>
+/// <summary>
+/// Executes the moves of a switch, which transfers a validator's staked identity from the node that has it (the holder) to another node
+/// (the target). Each <see cref="SwitchMove"/> is a sequence of steps and waits. The caller must hold the validator's lock.
+/// </summary>
 internal sealed class SwitchMoves(
     SwitchRequest request,
     SwitchProgress course,
@@ -52,8 +55,9 @@ internal sealed class SwitchMoves(
     {
         var term = steps.NextTerm(pair);
 
-        // Before the first move, check that Kubernetes accepts writes of the ConfigMap that revokes holder records. A failover, or a switch
-        // that has begun, skips the check: a holder that gives up the identity itself needs no revocation.
+        // If the handover fails, a client may have to be terminated and its holder record revoked, which requires a write to the
+        // validator's ConfigMap. So check before the first move that Kubernetes would accept that write. A failover, or a switch that has
+        // already begun, proceeds without the check: a holder that gives up the identity itself needs no revocation.
         if (request.Policy.ChecksTermBeforeHandover && !course.HasBegun)
         {
             await steps.CheckTermAsync(pair, term, cancellationToken);
@@ -78,7 +82,8 @@ internal sealed class SwitchMoves(
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
         course.Holder = null;
 
-        // Without a vote history for its identity, the target must watch for votes first. The next move, Take, does that.
+        // Take the identity immediately only if the holder returned a vote history and the target will use the same identity. Otherwise the
+        // target must first watch the vote account to confirm that no machine still votes. The next move, Take, does that.
         if (history.Count > 0 && pair.IdentityFor(target) == pair.Identity)
         {
             course.HasTaken = true;
@@ -111,7 +116,8 @@ internal sealed class SwitchMoves(
         var source = Handover.Find(observed).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
 
-        // While the validator's identity is being changed, the target takes the new one as soon as its Secret has it.
+        // The operator may be replacing the validator's identity key. If the target's Secret already contains the new key, the target takes
+        // the new identity instead of the old one.
         var pair = observed with { Identity = observed.IdentityFor(target) };
         var prepared = await PrepareTakeAsync(pair, source, target, term, cancellationToken);
         var (window, obstacle) = await _vacancy.AwaitAsync(pair, prepared, cancellationToken);
@@ -161,7 +167,8 @@ internal sealed class SwitchMoves(
             return new(withoutHistory, PreviousRecord: target.Record, HasSource: false, History: []);
         }
 
-        // The target takes the identity back with its own vote history, and needs no preparation.
+        // The target is itself the previous holder, so it takes the identity back and needs no prepare step. The release step returns the
+        // target's own vote history.
         if (source == target)
         {
             course.NoteSource(target.Node);
@@ -233,8 +240,8 @@ internal sealed class SwitchMoves(
         CancellationToken cancellationToken
     )
     {
-        // A failover must not terminate the target that it chose, so ConfirmAsync throws in that case. It is called here because the
-        // target's TerminationOptions do not include this check.
+        // A failover must not terminate its own target, which may have become the holder. ConfirmAsync throws in a failover, and does
+        // nothing in other switches. It must be called here: for the target, the TerminationOptions do not include this check.
         await request.Guard.ConfirmAsync(pair, target, cancellationToken);
         if (!course.HasBegun)
         {
@@ -253,7 +260,8 @@ internal sealed class SwitchMoves(
         course.NoteMove();
         if (member == pair.Rival)
         {
-            // The rival is the older of two recorded holders. It had no right to the identity, so it does not become the fallback.
+            // Several members claim the identity, and this member (the rival) has the oldest claim. It had no right to the identity, so do
+            // not make it the fallback, the node that gets the identity back if the switch fails.
             return await TerminateAsync(pair, member, pair.NewestTerm, cancellationToken);
         }
 
