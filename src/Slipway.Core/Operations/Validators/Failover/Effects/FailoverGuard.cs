@@ -48,7 +48,8 @@ internal sealed class FailoverGuard(
 
     /// <summary>
     /// Runs the switch, and cancels it if the target's replay stalls. A switch can be cancelled at any step, and its own timeouts are too
-    /// long for a validator that does not vote.
+    /// long for a validator that does not vote. The daemon then evaluates the pair again. It leaves both nodes alone until one of them has
+    /// caught up, because only such a node can confirm an outage.
     /// </summary>
     public async Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken)
     {

@@ -77,6 +77,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         var (window, obstacle) = needsWatch
             ? await AwaitSilenceAndWindowAsync(pair, target, vacancy, cancellationToken)
             : await AwaitWindowAsync(pair, target, isUrgent: true, cancellationToken);
+
+        // The watch can never finish if the Solana cluster cannot advance without this validator's votes. With a current vote history, the
+        // target cannot contradict an earlier vote, so the switch continues.
         if (obstacle is not null && vacancy.HasHistory && await pairs.HasClusterStoppedAsync(pair, cancellationToken))
         {
             return (Window: null, Obstacle: null);
