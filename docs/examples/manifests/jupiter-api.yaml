@@ -1,4 +1,4 @@
-# The Jupiter API for a validator named main. Set your image first. See ../../how-to/enforce-network-policies.md#connect-jupiter.
+# The Jupiter API for a validator named main. Set your image first. See ../../how-to/connect-jupiter.md.
 apiVersion: v1
 kind: Namespace
 metadata: {name: jupiter}

@@ -32,7 +32,7 @@ internal sealed record PortOpening(string Name, string Protocol, PortRange? Port
         Cluster = "cluster",
         Everybody = "everybody";
 
-    /// <summary>The presets by name. docs/reference/network-policies.md cites the source for each port.</summary>
+    /// <summary>The presets by name. docs/how-to/enforce-network-policies.md#presets cites the source for each port.</summary>
     public static IReadOnlyDictionary<string, OpeningPreset> Presets { get; } =
         new SortedDictionary<string, OpeningPreset>(StringComparer.Ordinal)
         {
