@@ -3,7 +3,8 @@
 # What      The labels and taints that cluster.yaml gives the node, and on validators' nodes slipway/role=validator.
 #           With allowSchedulingOnControlPlanes, control planes lose their own taint.
 # Why       The policies on validators find their nodes by that label, and a taint keeps other pods off them. Kubernetes
-#           refuses a worker's change of its own taints, so a run sets them on its Node: see docs/reference/nodes.md#taints.
+#           refuses a worker's change of its own taints, so a run sets them on its Node: see
+#           docs/how-to/manage-nodes.md#taints.
 # Where     Nodes that have some.
 # Since     machine.nodeLabels and machine.nodeTaints in every version; KubeNodeConfig from Talos 1.14, which must not stand beside
 #           the old fields, nor beside those that it took over.

@@ -87,6 +87,8 @@ internal sealed class RebootPhase(
             Check = CheckAsync,
         };
 
+        // This check is less strict than an upgrade's. A plain reboot does not expect an upgrade that the spec has and no run has applied,
+        // and a boot rollback only warns if the previous system lacks something that the spec requires.
         async Task CheckAsync(NodeObservation seen, CancellationToken token)
         {
             if (otherEntry is not null)
