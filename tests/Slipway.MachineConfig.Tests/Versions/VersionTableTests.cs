@@ -114,7 +114,7 @@ public sealed class VersionTableTests
         var (sources, docs) = (Path.Combine(SourceTree.Root, "src"), Path.Combine(SourceTree.Root, "docs"));
         var writtenPages = Directory
             .GetFiles(docs, "*.md", SearchOption.AllDirectories)
-            .Where(page => Path.GetFileName(page) is not ("cluster-yaml.md" or "commands.md"));
+            .Where(page => Path.GetFileName(page) is not ("cluster-yaml.md" or "commands.md" or "versions.md"));
         var files = SourceTree.Files(sources).Select(file => Path.Combine(sources, file)).Concat(writtenPages);
 
         Assert.Empty(

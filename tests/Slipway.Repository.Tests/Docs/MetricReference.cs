@@ -21,7 +21,7 @@ internal static partial class MetricReference
 
         string[] columns = ["Metric", "Type", "Meaning"];
         return new Page("Metrics and alerts")
-            .Add("[Run the daemon](../how-to/run-the-daemon.md#set-up-alerts-and-dashboards) shows how to get these into Prometheus.")
+            .Add("[Monitor a cluster](../how-to/monitor.md#set-up-alerts-and-dashboards) shows how to get these into Prometheus.")
             .Add("## Alerts")
             .Add("An uppercase word, such as NODE or VALUE, is a placeholder for one of the alert's labels or for its value.")
             .AddTable(["Alert", "Severity", "Summary", "What to do", "Fires when"], AlertRules.Read().Select(DescribeAlert))

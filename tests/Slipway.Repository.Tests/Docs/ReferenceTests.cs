@@ -7,7 +7,7 @@ using Slipway.Testing.Specs;
 
 namespace Slipway.Repository.Tests.Docs;
 
-/// <summary>The pages in docs/reference say what the code says.</summary>
+/// <summary>The generated pages say what the code says.</summary>
 public sealed partial class ReferenceTests
 {
     private const string WriteVariable = "SLIPWAY_WRITE_DOCS";
@@ -17,10 +17,13 @@ public sealed partial class ReferenceTests
 
     private static readonly Dictionary<string, Func<string>> s_generators = new(StringComparer.Ordinal)
     {
-        ["cluster-yaml.md"] = SpecReference.Generate,
-        ["commands.md"] = CommandReference.Generate,
-        ["variables.md"] = VariableReference.Generate,
-        ["limits.md"] = LimitReference.Generate,
+        ["docs/reference/cluster-yaml.md"] = SpecReference.Generate,
+        ["docs/reference/commands.md"] = CommandReference.Generate,
+        ["docs/reference/limits.md"] = LimitReference.Generate,
+        ["docs/reference/variables.md"] = VariableReference.GenerateForEnvironment,
+        ["docs/reference/versions.md"] = VersionReference.Generate,
+        ["talos-patches/variables.md"] = VariableReference.GenerateForPatches,
+        ["tests/faults.md"] = FaultReference.Generate,
     };
 
     public static TheoryData<string> Pages => [.. s_generators.Keys];
@@ -38,7 +41,7 @@ public sealed partial class ReferenceTests
             .SelectMany(file => MetricName().Matches(File.ReadAllText(Path.Combine(sources, file))))
             .ToList();
 
-        AssertCurrent("metrics.md", page);
+        AssertCurrent("docs/reference/metrics.md", page);
         Assert.NotEmpty(named);
         Assert.All(named, name => Assert.Contains($"\n| `{name.Value}` |", page, StringComparison.Ordinal));
     }
@@ -81,7 +84,7 @@ public sealed partial class ReferenceTests
 
     private static void AssertCurrent(string page, string generated)
     {
-        var path = Path.Combine(SourceTree.Root, "docs", "reference", page);
+        var path = Path.Combine(SourceTree.Root, page);
         if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
         {
             // By a rename, because the tests of links read the page meanwhile.
@@ -95,7 +98,7 @@ public sealed partial class ReferenceTests
             .. written.Split('\n').Except(generated.Split('\n')).Take(5).Select(line => $"- {line}"),
             .. generated.Split('\n').Except(written.Split('\n')).Take(5).Select(line => $"+ {line}"),
         ];
-        Assert.True(written == generated, $"docs/reference/{page} is out of date. Run: {WriteCommand}\n{string.Join('\n', differences)}");
+        Assert.True(written == generated, $"{page} is out of date. Run: {WriteCommand}\n{string.Join('\n', differences)}");
     }
 
     private static void AssertDescribed(IEnumerable<string> found, IEnumerable<(string Name, string Meaning)> described)

@@ -4,7 +4,7 @@ using static Slipway.Testing.Docs.Page;
 
 namespace Slipway.Repository.Tests.Docs;
 
-/// <summary>Generates docs/reference/variables.md. The code has no descriptions, so they are here; tests compare the names.</summary>
+/// <summary>Generates the two pages of variables. The code has no descriptions, so they are here; tests compare the names.</summary>
 internal static partial class VariableReference
 {
     private const string Search = "By default, Slipway looks in its own directory, and then on the `PATH`.";
@@ -18,7 +18,7 @@ internal static partial class VariableReference
         ),
         (
             "SLIPWAY_WEBHOOK_URL",
-            "The URL of the daemon's [webhook](../how-to/switch-and-fail-over.md#send-notifications), unless `--webhook-file` is given."
+            "The URL of the daemon's [webhook](../how-to/monitor.md#send-notifications), unless `--webhook-file` is given."
         ),
         ("SLIPWAY_HELM", $"The path of `helm`. {Search}"),
         ("SLIPWAY_SOPS", $"The path of `sops`. {Search}"),
@@ -144,11 +144,8 @@ internal static partial class VariableReference
             .Distinct()
             .ToLookup(use => use.Value, use => use.Item2);
 
-    public static string Generate()
-    {
-        var uses = FindPatchUses();
-        return new Page("Variables")
-            .Add("## Environment")
+    public static string GenerateForEnvironment() =>
+        new Page("Environment variables")
             .AddTable(["Variable", "Meaning"], OfEnvironment.Select(variable => new[] { Code(variable.Name), variable.Meaning }))
             .Add(
                 "Slipway runs Helm with separate configuration and cache directories. Helm does not inherit your "
@@ -156,7 +153,7 @@ internal static partial class VariableReference
             )
             .Add(
                 """
-                ### Request timeouts
+                ## Request timeouts
 
                 `SLIPWAY_REQUEST_TIMEOUT` and `--request-timeout` accept a duration from `1s` to `1h`. The flag overrides the variable.
 
@@ -165,13 +162,13 @@ internal static partial class VariableReference
                 - The timeout for connecting to a node is half of the value, or 5 seconds by default.
                 """
             )
-            .Add("## Variables of talos-patches")
-            .Add(
-                """
-                In the built-in config patches in [talos-patches](../../talos-patches/README.md), `${name}` is replaced with a value of the
-                node or the cluster. Your own config patches cannot use variables.
-                """
-            )
+            .ToString();
+
+    public static string GenerateForPatches()
+    {
+        var uses = FindPatchUses();
+        return new Page("Variables of the built-in config patches")
+            .Add("In the [built-in config patches](README.md), `${name}` is replaced with a value of the node or the cluster.")
             .AddTable(
                 ["Variable", "Value", "Used by"],
                 OfPatches.Select(variable =>
@@ -181,7 +178,7 @@ internal static partial class VariableReference
             .ToString();
     }
 
-    private static string Link(string file) => $"[{Path.GetFileNameWithoutExtension(file)}](../../talos-patches/{file})";
+    private static string Link(string file) => $"[{Path.GetFileNameWithoutExtension(file)}]({file})";
 
     [GeneratedRegex(@"\$\{([a-z0-9-]+)\}")]
     private static partial Regex PatchVariable();
