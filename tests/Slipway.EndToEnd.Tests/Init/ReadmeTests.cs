@@ -134,7 +134,7 @@ public sealed class ReadmeTests : IDisposable
                 $"talosctl reset -n {worker2} --graceful=false --reboot --wait=false --system-labels-to-wipe STATE,EPHEMERAL",
                 $"until talosctl get disks --insecure -n {worker2}; do sleep 0.2; done",
             ]);
-            var back = await ShellAsync([.. ReadScript("how-to/reprovision-a-node.md"), "slipway plan --detailed-exitcode"]);
+            var back = await ShellAsync([.. ReadScript("how-to/manage-nodes.md"), "slipway plan --detailed-exitcode"]);
             Assert.Matches("(?s)worker2 was wiped.*slipway reprovision worker2", back.Out);
 
             await ShellAsync([
@@ -155,7 +155,8 @@ public sealed class ReadmeTests : IDisposable
         RehearseAsync(async init =>
         {
             var holders = new List<string>();
-            foreach (var step in ReadSteps("how-to/run-a-mainnet-validator.md"))
+            string[] pages = ["how-to/run-a-mainnet-validator.md", "how-to/switch-and-fail-over.md", "how-to/manage-validators.md"];
+            foreach (var step in pages.SelectMany(ReadSteps))
             {
                 await (step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text.Replace(Init, init, StringComparison.Ordinal)));
                 if (Regex.IsMatch(step.Text, "^slipway (up --identity|validator switch)"))
@@ -220,11 +221,12 @@ public sealed class ReadmeTests : IDisposable
 
     private static string FindNetwork(string init) => Regex.Match(init, @"127\.\d+\.\d+").Value;
 
-    /// <summary>Reads the README's block of commands that begins with this one.</summary>
+    /// <summary>Reads the README's block that begins with this command, and replaces its first line with the one for Cilium 1.16.</summary>
     private static List<string> ReadStartingPoint(string command)
     {
         var block = Regex.Match(ReadPage("README.md"), $@"(?s)```sh\n(slipway {command} .*?)\n```").Groups[1].Value;
-        return [.. Commands(block).Select(step => Approve(step.Text))];
+        var first = ReadSteps("README.md").Single(step => Regex.IsMatch(step.Text, $"^slipway {command} .*--cilium-version 1.16"));
+        return [first.Text, .. Commands(block).Skip(1).Select(step => Approve(step.Text))];
     }
 
     /// <returns>The command that selects the cluster's talosconfig.</returns>

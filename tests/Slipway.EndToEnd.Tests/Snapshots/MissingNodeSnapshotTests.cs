@@ -7,7 +7,7 @@ namespace Slipway.EndToEnd.Tests.Snapshots;
 
 /// <summary>
 /// Pins what scripts and alerts read while a node is down or wiped: exit codes, JSON and metrics. New fields and reworded messages pass.
-/// A change to a line of the snapshot needs a row in docs/reference/release-compatibility.md.
+/// A change to a line of the snapshot needs a migration step in docs/how-to/upgrade.md.
 /// </summary>
 public sealed partial class MissingNodeSnapshotTests
 {

@@ -98,7 +98,7 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var readme = await File.ReadAllTextAsync(Path.Combine(AgentBuild.Root(), "README.md"), cancellationToken);
-        var options = Regex.Match(readme, @"\nslipway init --nodes \S+ (.*) > cluster\.yaml\n").Groups[1].Value;
+        var options = Regex.Match(readme, @"\nslipway init --nodes \S+ (.*--mtu 9000.*) > cluster\.yaml\n").Groups[1].Value;
         using var clock = VirtualClock.Leaping();
         await using var machines = await RehearsalHost.StartAsync(
             new RehearsalOptions
