@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Builds a commented YAML file. Each key's comment is its description in <see cref="ClusterKeys"/>.</summary>
+/// <summary>Builds a commented YAML file.</summary>
 internal sealed class CommentedYamlBuilder
 {
     private const int Width = 110;
@@ -33,9 +33,6 @@ internal sealed class CommentedYamlBuilder
 
         Append(indent, "#" + line);
     }
-
-    /// <summary>Appends a key's description as a comment.</summary>
-    public void Explain(int indent, params ReadOnlySpan<string> keys) => Comment(indent, Find(keys).Description);
 
     /// <summary>Appends a key with its default value.</summary>
     public void Default(int indent, params ReadOnlySpan<string> keys) =>

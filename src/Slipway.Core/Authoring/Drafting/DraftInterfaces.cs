@@ -8,18 +8,17 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>Writes a drafted node's interface and privateInterface as the machine has them now.</summary>
 internal static class DraftInterfaces
 {
-    /// <param name="explain">True to write a comment that explains each key, which is done only for the first node of a file.</param>
-    public static void Write(CommentedYamlBuilder lines, DraftNetwork machine, bool explain)
+    public static void Write(CommentedYamlBuilder lines, DraftNetwork machine)
     {
         if (machine.Main is not { } main)
         {
             return;
         }
 
-        WriteInterface(lines, machine, main, "interface", explain);
+        WriteInterface(lines, machine, main, "interface");
         if (machine is { IsPrivate: true, Second: { } second })
         {
-            WriteInterface(lines, machine, second, "privateInterface", explain);
+            WriteInterface(lines, machine, second, "privateInterface");
         }
         else if (machine.Second is { } other)
         {
@@ -35,7 +34,6 @@ internal static class DraftInterfaces
         if (machines.Any(machine => machine.NeedsPrivateCidrs) && machines.All(machine => DraftNetwork.Ipv4(machine.Cluster) is not null))
         {
             var ranges = machines.Select(machine => DraftNetwork.Ipv4(machine.Cluster)!.Network).Distinct();
-            lines.Explain(2, "network", "privateCIDRs");
             lines.Append(2, $"privateCIDRs: {Flow(ranges)}");
         }
     }
@@ -67,16 +65,11 @@ internal static class DraftInterfaces
         }
     }
 
-    private static void WriteInterface(CommentedYamlBuilder lines, DraftNetwork machine, NetworkLink link, string key, bool explain)
+    private static void WriteInterface(CommentedYamlBuilder lines, DraftNetwork machine, NetworkLink link, string key)
     {
         var seen = machine.Seen(link.Name)!;
         var lower = seen.VlanId > 0 && link.Lower is [var parent] && NameFormats.LinkName.IsValid(parent) ? machine.Seen(parent)! : seen;
         var isMain = ReferenceEquals(link, machine.Main);
-        if (explain)
-        {
-            lines.Explain(4, "nodes", key);
-        }
-
         lines.Append(4, $"{key}:");
         var speed = lower.SpeedMbit > 0 ? $"{lower.SpeedMbit} Mbit/s" : "speed unknown";
         lines.Comment(6, Excerpt.Clean($"{lower.Driver ?? "driver unknown"}, {speed}, MTU {seen.Mtu} now", 100));

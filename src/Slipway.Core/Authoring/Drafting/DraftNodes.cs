@@ -13,8 +13,7 @@ internal static class DraftNodes
 
     /// <param name="profiles">The profile proposed for each node.</param>
     /// <param name="others">The nodes already in the spec.</param>
-    /// <param name="chooseProfile">Returns the profile of a node, or null for none. It takes precedence over the proposal.</param>
-    /// <param name="explain">True to write comments that explain the keys; false when adding nodes to an existing file.</param>
+    /// <param name="chooseProfile">Returns the profile of a node, or null for none. If given, it replaces the proposals.</param>
     /// <param name="validators">The nodes whose proposed data disks are written as settings instead of comments.</param>
     public static void Write(
         CommentedYamlBuilder lines,
@@ -22,13 +21,13 @@ internal static class DraftNodes
         IReadOnlyDictionary<DraftNode, DraftProfile> profiles,
         IReadOnlyCollection<NodeSpec> others,
         Func<DraftNode, string?>? chooseProfile = null,
-        bool explain = true,
         IReadOnlyList<DraftNode>? validators = null
     )
     {
         var names = ChooseNames(nodes);
         var networks = DraftNetwork.Choose(nodes, others);
         var marks = new HardwareIdentifiers([.. nodes.Select(node => node.Observation)], others);
+        var kinds = new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; i < nodes.Count; i++)
         {
             lines.Append(2, $"- name: {YamlScalars.Write(names[i])}");
@@ -49,28 +48,33 @@ internal static class DraftNodes
                 continue;
             }
 
-            WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address), isFirst: explain && i == 0);
-            WriteInstall(lines, nodes[i].Observation.Disks, marks, isFirst: explain && i == 0);
+            WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address));
+            var disks = nodes[i].Observation.Disks;
+            if (kinds.Add(DescribeKind(disks)))
+            {
+                WriteUnselectedDisks(lines, disks, marks);
+            }
+
+            WriteInstall(lines, disks, marks);
             var image = DraftImage.Read(nodes[i]);
             (others.Count == 0 ? image : image.LimitTo(others)).Write(lines);
-            DraftInterfaces.Write(lines, networks[i], explain && i == 0);
+            DraftInterfaces.Write(lines, networks[i]);
             WriteDataDisks(lines, nodes[i], marks, isValidator: validators?.Contains(nodes[i]) == true);
             if (chooseProfile?.Invoke(nodes[i]) is { } profile)
             {
                 lines.Text(4, "profile", profile);
             }
-            else if (explain && nodes[i].Role == NodeRole.Worker)
+            else if (chooseProfile is null && nodes[i].Role == NodeRole.Worker)
             {
                 WriteProfile(lines, nodes[i], profiles.GetValueOrDefault(nodes[i]));
             }
 
-            WriteFingerprint(lines, marks.Fingerprint(nodes[i].Observation), isFirst: explain && i == 0);
+            WriteFingerprint(lines, marks.Fingerprint(nodes[i].Observation));
         }
     }
 
-    private static void WriteIdentity(CommentedYamlBuilder lines, IReadOnlyList<(string Key, string Value)> marks, bool isFirst)
+    private static void WriteIdentity(CommentedYamlBuilder lines, IReadOnlyList<(string Key, string Value)> marks)
     {
-        Explain(lines, isFirst, "identity");
         if (marks.Count == 0)
         {
             lines.Comment(4, "The machine has no unique UUID, MAC or serial number, so it is identified only by its address.");
@@ -84,20 +88,23 @@ internal static class DraftNodes
         }
     }
 
-    private static void WriteInstall(
-        CommentedYamlBuilder lines,
-        IReadOnlyList<DiskObservation> disks,
-        HardwareIdentifiers marks,
-        bool isFirst
-    )
+    /// <summary>Returns a text that is equal for machines whose disks differ only in their serial numbers and WWIDs.</summary>
+    private static string DescribeKind(IReadOnlyList<DiskObservation> disks) =>
+        string.Join('\n', disks.Select(disk => $"{DescribeHardware(disk)} {disk.Content} {disk.ReadOnly} {disk.IsSystemDisk}"));
+
+    private static void WriteUnselectedDisks(CommentedYamlBuilder lines, IReadOnlyList<DiskObservation> disks, HardwareIdentifiers marks)
     {
         var chosen = InstallDiskGuess.Choose(disks);
-        Explain(lines, isFirst, "install");
         foreach (var other in disks.Where(disk => disk != chosen))
         {
-            lines.Comment(4, $"not selected: {Describe(other)}{(other.ReadOnly ? " (read-only)" : "")}");
+            var identifier = marks.Find(other) is var (key, value) ? $", {key} {value}" : "";
+            lines.Comment(4, $"not selected: {Describe(other, identifier)}{(other.ReadOnly ? " (read-only)" : "")}");
         }
+    }
 
+    private static void WriteInstall(CommentedYamlBuilder lines, IReadOnlyList<DiskObservation> disks, HardwareIdentifiers marks)
+    {
+        var chosen = InstallDiskGuess.Choose(disks);
         lines.Append(4, "install:");
         if (chosen is null)
         {
@@ -106,7 +113,7 @@ internal static class DraftNodes
             return;
         }
 
-        lines.Comment(6, Describe(chosen));
+        lines.Comment(6, Describe(chosen, identifier: ""));
         if (!chosen.IsSystemDisk && DiskArrays.FindOn([chosen], disks).Count > 0)
         {
             lines.Comment(6, "A RAID array or LVM uses this disk. 'slipway plan' explains how to remove the array or volume.");
@@ -148,31 +155,24 @@ internal static class DraftNodes
     public static LinkObservation? LinkOf(DraftNode node) =>
         MainLink.Choose(node.Observation.Links, node.Address) is { } link && NameFormats.LinkName.IsValid(link.Name) ? link : null;
 
-    private static void WriteFingerprint(CommentedYamlBuilder lines, string? fingerprint, bool isFirst)
+    private static void WriteFingerprint(CommentedYamlBuilder lines, string? fingerprint)
     {
         if (fingerprint is not null)
         {
-            Explain(lines, isFirst, "maintenanceFingerprint");
             lines.Text(4, "maintenanceFingerprint", fingerprint);
         }
     }
 
-    /// <summary>Writes a comment that explains a key, for the first node only, to avoid repetition.</summary>
-    private static void Explain(CommentedYamlBuilder lines, bool isFirst, string key)
+    private static string Describe(DiskObservation disk, string identifier)
     {
-        if (isFirst)
-        {
-            lines.Explain(4, "nodes", key);
-        }
+        var content = string.IsNullOrEmpty(disk.Content) ? "" : $", holds {disk.Content}";
+        return Excerpt.Clean($"{DescribeHardware(disk)}{identifier}{content}", 300);
     }
 
-    private static string Describe(DiskObservation disk)
+    private static string DescribeHardware(DiskObservation disk)
     {
         var size = string.Create(CultureInfo.InvariantCulture, $"{disk.Size / 1e9:0.#} GB");
-        var bus = disk.IsUsb ? " on USB" : "";
-        var identifiers = $"serial {disk.Serial ?? "unknown"}, wwid {disk.Wwid ?? "unknown"}";
-        var content = string.IsNullOrEmpty(disk.Content) ? "" : $", holds {disk.Content}";
-        return Excerpt.Clean($"{disk.Device}, {size}, {DescribeModel(disk)}{bus}, {identifiers}{content}", 300);
+        return $"{disk.Device}, {size}, {DescribeModel(disk)}{(disk.IsUsb ? " on USB" : "")}";
     }
 
     private static string DescribeModel(DiskObservation disk) =>
@@ -206,7 +206,7 @@ internal static class DraftNodes
 
         var (sign, comment) = isValidator
             ? ("", "These disks will be formatted, unless they already hold their volume.")
-            : ("#", "To use these disks, remove the '#' before 'disks:' and the lines below it. Empty disks will be formatted.");
+            : ("#", "To use these disks, uncomment them. Empty disks will be formatted.");
         lines.Comment(4, comment);
         lines.Append(4, $"{sign}disks:");
         foreach (var ((key, value), volume) in proposed)

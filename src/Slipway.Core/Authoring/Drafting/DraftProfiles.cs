@@ -53,13 +53,9 @@ internal static class DraftProfiles
         lines.Blank();
         lines.Comment(
             0,
-            "A profile assigns a node's CPUs to the system, the NIC and the validator. These profiles are proposed for the workers. "
-                + (
-                    asComment
-                        ? "To use a profile, uncomment the node's 'profile:' line, and add the profile to cluster.yaml if it is not there "
-                            + "yet."
-                        : "A worker becomes a validator node when its 'profile:' line is not commented out."
-                )
+            asComment
+                ? "To use a proposed profile, uncomment the node's 'profile:' line, and add the profile to cluster.yaml if it is not there."
+                : "CPU layouts for validators. A worker becomes a validator node when its 'profile:' line is not commented out."
         );
         WriteEntries(lines, proposed, client: null, asComment);
     }

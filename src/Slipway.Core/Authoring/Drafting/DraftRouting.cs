@@ -7,7 +7,6 @@ internal static class DraftRouting
 {
     public static void WriteTunnel(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
     {
-        lines.Explain(2, "network", "tunnel");
         if (FindRoutedPair(DraftNetwork.Choose(nodes, []).Select(machine => machine.Cluster)) is var (first, other))
         {
             lines.Comment(2, $"{first} and {other} are not on one L2 network, so their pods need a tunnel.");
@@ -23,9 +22,7 @@ internal static class DraftRouting
     {
         var machines = DraftNetwork.Choose(nodes, []);
         var hasTunnel = FindRoutedPair(machines.Select(machine => machine.Cluster)) is not null;
-        lines.Explain(2, "cilium", "masquerade");
         lines.Append(2, $"masquerade: {masquerade.ToString().ToLowerInvariant()}");
-        lines.Explain(2, "cilium", "hostRouting");
         lines.Append(2, "hostRouting: auto");
         if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)
         {

@@ -16,12 +16,12 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
         var chosen = ChooseNodes(nodes);
         var names = DraftNodes.ChooseNames(nodes).Where((_, index) => chosen.Contains(nodes[index]));
         lines.Blank();
+        lines.Comment(0, "The first of a validator's nodes starts as the holder of its identity, and the second as its spare.");
         lines.Append(0, "validators:");
         lines.Append(2, "- name: main");
         lines.Text(4, "image", Image);
         lines.Text(4, "cluster", Cluster.Name);
         lines.Text(4, "voteAccount", VoteAccount);
-        lines.Explain(4, "validators", "nodes");
         lines.Append(4, $"nodes: [{string.Join(", ", names.Select(YamlScalars.Write))}]");
         WriteRpcService(lines, chosen);
 
@@ -39,7 +39,6 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
                 return;
             }
 
-            lines.Explain(4, "validators", key);
             lines.Append(4, $"{key}:");
             foreach (var item in items)
             {
@@ -50,10 +49,6 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
 
     private static void WriteRpcService(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
     {
-        lines.Comment(
-            4,
-            "Pods in the namespace jupiter that have the label app=jupiter-api can reach the RPC through the Service main-rpc."
-        );
         var addresses = nodes.SelectMany(node => node.Observation.Links).SelectMany(link => link.Addresses);
         if (addresses.Any(text => Cidr.TryParse(text, out var address) && address.IsIpv6 && address.IsGlobal))
         {

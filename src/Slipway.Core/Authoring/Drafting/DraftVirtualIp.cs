@@ -31,7 +31,6 @@ internal static class DraftVirtualIp
     {
         if (Choose(draft) is { } address)
         {
-            lines.Explain(2, "network", "virtualIP");
             lines.Text(2, "virtualIP", $"{address}");
         }
     }

@@ -20,7 +20,7 @@ public static class NodeDraft
     internal static string WriteWithProfiles(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, Func<DraftNode, string?> chooseProfile)
     {
         var lines = new CommentedYamlBuilder();
-        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, chooseProfile, explain: false);
+        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, chooseProfile);
         return lines.ToString();
     }
 

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
-using Slipway.Core.Cilium;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
@@ -32,44 +31,36 @@ public static class SpecWriter
             lines.Comment(0, "These machines are simulated.");
         }
 
-        lines.Comment(
-            0,
-            "For autocompletion in your editor, run 'slipway schema > cluster.schema.json' and use the result as the schema of this file."
-        );
+        lines.Comment(0, "'slipway schema' describes every key. Your editor can use its output for autocompletion.");
         lines.Blank();
-        lines.Explain(0, "name");
         lines.Text(0, "name", draft.Name);
         lines.Blank();
         WriteEndpoint(lines, draft);
         lines.Blank();
         lines.Append(0, "talos:");
-        lines.Explain(2, "talos", "version");
         lines.Text(2, "version", draft.Talos.ToString());
-        lines.Explain(2, "talos", "installer");
-        lines.Comment(2, $"installer: {TalosRelease.DefaultInstaller(draft.Talos)}");
         lines.Append(0, "kubernetes:");
-        lines.Explain(2, "kubernetes", "version");
         lines.Text(2, "version", draft.Kubernetes.ToString());
         if (VersionTable.Known.Talos.IsNewer(draft.Talos))
         {
-            lines.Explain(0, UsedVersion.AllowKey);
+            lines.Comment(0, "This Talos version is newer than any that Slipway knows.");
             lines.Append(0, $"{UsedVersion.AllowKey}: true");
         }
 
         lines.Blank();
         WriteNetwork(lines, draft);
         lines.Blank();
-        lines.Explain(0, "secrets");
+        lines.Comment(0, "The cluster's keys, which 'slipway up' creates. Do not commit them unless they are encrypted with SOPS.");
         lines.Default(0, "secrets");
         lines.Blank();
         if (draft.Nodes.All(node => node.Role == NodeRole.ControlPlane))
         {
-            lines.Explain(0, "allowSchedulingOnControlPlanes");
+            lines.Comment(0, "The cluster has no workers, so pods run on the control planes.");
             lines.Append(0, "allowSchedulingOnControlPlanes: true");
             lines.Blank();
         }
 
-        lines.Explain(0, "nodes");
+        lines.Comment(0, "Talos overwrites each node's install disk. Compare each maintenanceFingerprint with the machine's console.");
         WriteNodes(lines, draft.Nodes, draft.Validator is null ? [] : DraftValidator.ChooseNodes(draft.Nodes), isAddition: false);
         lines.Blank();
         WritePlatform(lines, draft);
@@ -124,24 +115,19 @@ public static class SpecWriter
 
     private static void WriteEndpoint(CommentedYamlBuilder lines, SpecDraft draft)
     {
-        lines.Explain(0, "endpoint");
         var controlPlanes = draft.Nodes.Where(node => node.Role == NodeRole.ControlPlane).ToList();
-        if (draft.Endpoint is { } endpoint)
-        {
-            lines.Text(0, "endpoint", endpoint);
-            return;
-        }
-
-        var host = controlPlanes.Count > 0 ? controlPlanes[0].Address : "127.0.0.1";
-        lines.Text(0, "endpoint", $"https://{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:6443");
-        if (controlPlanes.Count > 1)
-        {
-            lines.Comment(
-                0,
-                "This endpoint is only the first control plane. For production, use an address that leads to all control planes, and "
+        var isSingle = draft.Endpoint is null && controlPlanes.Count > 1;
+        lines.Comment(
+            0,
+            isSingle
+                ? "This endpoint is only the first control plane. For production, use an address that leads to all control planes, and "
                     + "remove allowSingleEndpoint."
-            );
-            lines.Explain(0, "allowSingleEndpoint");
+                : "The URL of the Kubernetes API."
+        );
+        var host = controlPlanes.Count > 0 ? controlPlanes[0].Address : "127.0.0.1";
+        lines.Text(0, "endpoint", draft.Endpoint ?? $"https://{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:6443");
+        if (isSingle)
+        {
             lines.Append(0, "allowSingleEndpoint: true");
         }
     }
@@ -149,9 +135,8 @@ public static class SpecWriter
     private static void WriteNetwork(CommentedYamlBuilder lines, SpecDraft draft)
     {
         var (pods, services) = ChooseRanges(draft.Nodes.SelectMany(NetworksOf), draft.Nodes.Count);
-        lines.Explain(0, "network");
+        lines.Comment(0, "The pod and service ranges cannot be changed later. operatorCIDRs lists the networks of your administrators.");
         lines.Append(0, "network:");
-        lines.Explain(2, "network", "podCIDRs");
         if (draft.Nodes.Any(node => node.Address.Contains(':', StringComparison.Ordinal)))
         {
             lines.Comment(
@@ -164,22 +149,16 @@ public static class SpecWriter
         }
 
         lines.Append(2, $"podCIDRs: [{pods}]");
-        lines.Explain(2, "network", "serviceCIDRs");
         lines.Append(2, $"serviceCIDRs: [{services}]");
-        lines.Explain(2, "network", "operatorCIDRs");
         lines.Append(2, $"operatorCIDRs: [{string.Join(", ", draft.OperatorCidrs.Select(YamlScalars.Write))}]");
         DraftVirtualIp.Write(lines, draft);
         var networks = DraftNetwork.Choose(draft.Nodes, others: []);
         DraftInterfaces.WritePrivateRanges(lines, networks);
-        lines.Explain(2, "network", "mtu");
         var seen = networks.Select(machine => machine.Cluster?.Mtu).OfType<int>().Distinct().Order().ToList();
         if (seen.Count > 0)
         {
-            lines.Comment(
-                2,
-                $"Current MTU of the nodes' links: {string.Join(", ", seen.Select(mtu => mtu.ToString(CultureInfo.InvariantCulture)))}. "
-                    + "Larger values such as 9000 work only if every switch between the nodes supports them."
-            );
+            var current = string.Join(", ", seen.Select(mtu => mtu.ToString(CultureInfo.InvariantCulture)));
+            lines.Comment(2, $"Current MTU of the nodes' links: {current}. Every switch must support a larger value.");
         }
 
         lines.Append(2, string.Create(CultureInfo.InvariantCulture, $"mtu: {DraftNetwork.ChooseMtu(networks)}"));
@@ -207,40 +186,32 @@ public static class SpecWriter
         var nodes = draft.Nodes;
         var isProtected = draft.Validator is not null;
         var version = draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes);
-        lines.Explain(0, "cilium");
+        lines.Comment(0, $"Changing the masquerading mode later interrupts pod traffic.{DescribeRouter(draft.Masquerade)}");
         lines.Append(0, "cilium:");
-        var cilium = CiliumRelease.ForVersion(version)!;
-        lines.Comment(2, $"Cilium's developers tested {cilium.Line} with Kubernetes {cilium.TestedRange}.");
         lines.Text(2, "version", version.ToString());
         if (IsSimulated(nodes))
         {
-            lines.Comment(2, "Simulated machines use a small stub of Cilium's chart, which needs no download.");
-            lines.Append(2, "chart: {standIn: true}");
+            lines.Append(2, "chart: {standIn: true} # a stub for simulated machines");
         }
 
         DraftRouting.WriteCilium(lines, nodes, draft.Masquerade);
-        lines.Explain(2, "cilium", "acceleration");
         lines.Default(2, "cilium", "acceleration");
         lines.Blank();
-        lines.Explain(0, "policies");
+        lines.Comment(0, "In audit mode, the network policies only log what they would drop. 'slipway policy enforce' ends it.");
         lines.Append(0, "policies:");
         lines.Default(2, "policies", "enabled");
-        lines.Explain(2, "policies", "audit");
         lines.Append(2, isProtected ? "audit: false" : "audit: true");
-        lines.Explain(2, "policies", "gossip");
         lines.Append(2, "gossip: 8000-8030");
-        lines.Explain(2, "policies", "jupiter", "clients");
-        lines.Comment(2, "jupiter: {clients: [ingress-nginx, 203.0.113.0/24]}");
-        lines.Explain(2, "policies", "allowedDomains");
-        lines.Comment(2, $"allowedDomains: [{string.Join(", ", new PolicySpec().AllowedDomains.Select(YamlScalars.Write))}]");
         lines.Blank();
+        lines.Comment(0, "The XDP filter's mode is off, observe, guard (drops packets only during a flood) or enforce.");
         lines.Append(0, "xdp:");
-        lines.Explain(2, "xdp", "mode");
         lines.Append(2, $"mode: {draft.Filter.ToString().ToLowerInvariant()}");
-        lines.Comment(2, "The XDP filter asks the validator on its own node which addresses have stake.");
         const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
         lines.Append(2, isProtected ? Stake : $"#{Stake} # uncomment this once a validator runs");
     }
+
+    private static string DescribeRouter(MasqueradeProfile masquerade) =>
+        masquerade == MasqueradeProfile.None ? " With none, your router needs a route to the pod network." : "";
 
     /// <summary>Chooses pod and service ranges that do not overlap the nodes' own networks.</summary>
     private static (string Pods, string Services) ChooseRanges(IEnumerable<Cidr> nodeNetworks, int nodes)

@@ -33,8 +33,24 @@ public sealed class SpecWriterTests
         Assert.Equal(new InstallSpec { Serial = "SMALL1" }, node.Install);
         Assert.Equal("enp1s0", node.Interface!.Name);
         Assert.Equal("DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=", node.MaintenanceFingerprint);
-        Assert.Contains("# not selected: /dev/nvme0n1, 3840 GB, P5800X, serial LARGE1, wwid eui.1", text, StringComparison.Ordinal);
-        Assert.Contains("# not selected: /dev/sdb, 8 GB, USB, serial STICK1, wwid unknown", text, StringComparison.Ordinal);
+        Assert.Contains("# not selected: /dev/nvme0n1, 3840 GB, P5800X, serial LARGE1\n", text, StringComparison.Ordinal);
+        Assert.Contains("# not selected: /dev/sdb, 8 GB, USB, serial STICK1\n", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("xfs", 2)]
+    public void Unselected_disks_are_listed_once_for_machines_whose_disks_are_alike(string contentOnLast, int listed)
+    {
+        var text = SpecWriter.Write(Draft([CreateNode(1, ""), CreateNode(2, ""), CreateNode(3, contentOnLast)]));
+
+        Assert.Equal(listed, Regex.Count(text, "# not selected: /dev/nvme0n1"));
+
+        static DraftNode CreateNode(int number, string content)
+        {
+            DiskObservation[] disks = [Small with { Serial = $"S{number}" }, Large with { Serial = $"L{number}", Content = content }];
+            return Node($"10.0.0.{number}", NodeRole.ControlPlane, Observed($"cp{number}") with { Disks = disks });
+        }
     }
 
     [Fact]
