@@ -61,6 +61,7 @@ public sealed class CliOutput : IDisposable
                 {
                     Columns = environment.Size.Width,
                     Commands = Commands,
+                    IsBrief = terminal && !settings.Verbose,
                 },
                 // Stop Spectre from guessing capabilities from CI variables.
                 Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
@@ -262,6 +263,9 @@ internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width,
     public int Height { get; } = height;
 
     public CommandPrinter? Commands { get; init; }
+
+    /// <inheritdoc cref="ConsoleLines.IsBrief"/>
+    public bool IsBrief { get; init; }
 
     public void SetEncoding(Encoding encoding)
     {

@@ -21,6 +21,9 @@ internal static class ConsoleLines
     /// <summary>Prints exactly one line of a log or record, without adding options to the commands in it.</summary>
     public static void DataLine(this IAnsiConsole console, FormattableString markup) => Write(console, markup, text => text);
 
+    /// <summary>True on a terminal without -v, where views omit what needs no attention. Files and pipes get all details.</summary>
+    public static bool IsBrief(this IAnsiConsole console) => console.Profile.Out is ConsoleSink { IsBrief: true };
+
     public static string Flatten(string text) =>
         (text.Length > Longest ? $"{text.AsSpan(0, Longest)}… ({text.Length} characters)" : text).ReplaceLineEndings(" ");
 

@@ -31,8 +31,10 @@ internal static class PlanView
             return;
         }
 
+        var actions = console.IsBrief() ? plan.Actions.Select(FirewallDescription.DescribeByRules) : plan.Actions;
+
         // Keep the order of the run, even if a phase then appears twice: the operator approves this order.
-        foreach (var phase in Runs(plan.Actions.Select(NameInstallDiskOnce), action => action.Phase))
+        foreach (var phase in Runs(actions.Select(NameInstallDiskOnce), action => action.Phase))
         {
             console.Line($"[bold]{phase[0].Phase}[/]");
             Dictionary<string, string> shown = [];

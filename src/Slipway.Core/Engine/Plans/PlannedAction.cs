@@ -99,6 +99,9 @@ public sealed record PlannedAction
     /// <summary>Set for an install: the parts of its texts that name the install disk.</summary>
     internal InstallDiskText? DiskText { get; init; }
 
+    /// <summary>Set if the action creates, changes or removes Talos' firewall on a node.</summary>
+    internal PlannedFirewall? Firewall { get; init; }
+
     internal bool DestroysData => Loss is not null || Disks?.Any(disk => disk.Lost is not null) == true;
 
     /// <summary>The machine as observed during planning. Set if the action destroys data and the machine responded.</summary>

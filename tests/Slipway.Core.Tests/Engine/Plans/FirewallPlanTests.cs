@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Failures;
@@ -86,6 +87,42 @@ public sealed class FirewallPlanTests
 
         var opened = Planner.Plan(open, Sample.Converged(desired)).Actions.Where(action => action.Phase == PhaseIds.Workers);
         Assert.All(opened, action => Assert.Contains("admits anyone again", Assert.Single(action.Consequences)));
+    }
+
+    [Fact]
+    public void A_brief_plan_lists_only_the_rules_that_change_and_no_documents()
+    {
+        var spec = Spec(policies => policies);
+        var moved = spec with { Network = spec.Network with { OperatorCidrs = ["198.51.100.0/24"] } };
+
+        var action = DescribeChange(spec, moved);
+
+        Assert.Empty(action.Changes);
+        Assert.Equal(
+            [
+                "removes the firewall rule for 192.0.2.0/24: 50000-50001/tcp, 10250/tcp",
+                "adds a firewall rule for operators: 50000-50001/tcp, 10250/tcp",
+                "firewall change: tested for 1m first",
+            ],
+            action.Consequences
+        );
+    }
+
+    [Fact]
+    public void A_brief_plan_shows_a_blocked_network_as_a_change_of_the_open_rules()
+    {
+        var action = DescribeChange(Spec(policies => policies), Spec(policies => policies with { DenyCidrs = ["203.0.113.0/24"] }));
+
+        Assert.Contains("adds a firewall rule for everybody (not 203.0.113.0/24): 8000-10000/udp, 8000-8002/tcp", action.Consequences);
+    }
+
+    [Fact]
+    public void A_brief_plan_lists_all_rules_of_a_new_firewall()
+    {
+        var action = DescribeChange(Spec(policies => policies with { HostFirewall = false }), Spec(policies => policies));
+
+        Assert.Equal(("change Talos' firewall", 0), (action.Summary, action.Changes.Count));
+        Assert.Contains("  operators, nodes: 50000-50001/tcp", action.Consequences);
     }
 
     [Fact]
@@ -403,6 +440,11 @@ public sealed class FirewallPlanTests
         ));
         return seen with { Cluster = seen.Cluster with { Nodes = [.. nodes] } };
     }
+
+    private static PlannedAction DescribeChange(ClusterSpec before, ClusterSpec after) =>
+        FirewallDescription.DescribeByRules(
+            Planner.Plan(Desired(after), Sample.Converged(Desired(before))).Actions.Last(action => action.Phase == PhaseIds.Workers)
+        );
 
     private static ClusterSpec Spec(Func<PolicySpec, PolicySpec> change)
     {

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
@@ -30,8 +29,9 @@ public static class ConfigPlanner
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(NodeRole role, DesiredState desired, ObservedState observed) =>
         [
-            .. WithFirewall(
+            .. FirewallDescription.AddTo(
                 desired,
+                observed,
                 desired
                     .ActiveNodes.Where(node => node.Role == role && desired.Concerns(node.Name))
                     .OrderBy(node => role == NodeRole.ControlPlane ? Cidrs.SortKey(node.Address) : "", StringComparer.Ordinal)
@@ -39,51 +39,6 @@ public static class ConfigPlanner
                     .OfType<PlannedAction>()
             ),
         ];
-
-    /// <summary>
-    /// Adds the sources that a new or changed Talos firewall allows to the actions' consequences. Identical rules are listed only once.
-    /// </summary>
-    private static IEnumerable<PlannedAction> WithFirewall(DesiredState desired, IEnumerable<PlannedAction> actions)
-    {
-        var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var action in actions)
-        {
-            var lines = DescribeFirewall(desired, action, firstNodeByRules);
-            yield return lines.Count == 0 ? action : action with { Consequences = [.. action.Consequences, .. lines] };
-        }
-    }
-
-    /// <param name="firstNodeByRules">
-    /// Maps each set of rules to the node for which it was first listed. This method adds new entries.
-    /// </param>
-    /// <returns>The lines to add to the action's consequences; none if it does not affect a firewall.</returns>
-    private static IReadOnlyList<string> DescribeFirewall(
-        DesiredState desired,
-        PlannedAction action,
-        Dictionary<string, string> firstNodeByRules
-    )
-    {
-        var mayAffectFirewall = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
-        if (!mayAffectFirewall || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
-        {
-            return [];
-        }
-
-        if (FirewallAccess.Read(desired.Spec, config.Reveal()) is not { } access)
-        {
-            return action.Changes.Any(FirewallAccess.IsEndedBy) ? [FirewallAccess.Ended] : [];
-        }
-
-        var lines = access.Describe(desired.Spec);
-        var rules = string.Join('\n', lines);
-        if (firstNodeByRules.TryGetValue(rules, out var firstNode))
-        {
-            return [$"Talos' firewall has the same rules as on {firstNode}"];
-        }
-
-        firstNodeByRules.Add(rules, action.Target);
-        return lines;
-    }
 
     private static PlannedAction? ForNode(DesiredState desired, NodeSpec node, NodeObservation seen) =>
         seen.Mode switch

@@ -58,10 +58,39 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
     public IReadOnlyList<string> Describe(ClusterSpec spec) =>
         [
             "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:",
-            .. openings
-                .GroupBy(opening => Name(spec, opening), StringComparer.Ordinal)
-                .Select(group => $"  {group.Key}: {string.Join(", ", group.SelectMany(Ports))}"),
+            .. ListRules(spec, openings).Select(rule => $"  {rule}"),
         ];
+
+    /// <summary>Describes the sources and ports that this firewall adds to the previous one, and those that it removes.</summary>
+    /// <returns>No lines if both admit the same.</returns>
+    public IReadOnlyList<string> DescribeChangeFrom(FirewallAccess previous, ClusterSpec spec) =>
+        [
+            .. ListRules(spec, previous.ListMissingIn(this)).Select(rule => $"removes the firewall rule for {rule}"),
+            .. ListRules(spec, ListMissingIn(previous)).Select(rule => $"adds a firewall rule for {rule}"),
+        ];
+
+    /// <summary>Lists each port range with the sources for which the other firewall has no such rule.</summary>
+    private IEnumerable<FirewallOpening> ListMissingIn(FirewallAccess other) =>
+        from opening in openings
+        from range in opening.Ports
+        let subnets = opening.Subnets.Except(other.ListSources(opening, range)).ToHashSet()
+        where subnets.Count > 0
+        select opening with
+        {
+            Ports = [range],
+            Subnets = subnets,
+        };
+
+    /// <summary>Lists the sources of the rules that have this port range, and the same protocol and exceptions as the given rule.</summary>
+    private IEnumerable<string> ListSources(FirewallOpening like, (int From, int To) range) =>
+        openings
+            .Where(opening => opening.Protocol == like.Protocol && opening.Ports.Contains(range) && opening.Except.SetEquals(like.Except))
+            .SelectMany(opening => opening.Subnets);
+
+    private static IEnumerable<string> ListRules(ClusterSpec spec, IEnumerable<FirewallOpening> rules) =>
+        rules
+            .GroupBy(opening => Name(spec, opening), StringComparer.Ordinal)
+            .Select(group => $"{group.Key}: {string.Join(", ", group.SelectMany(Ports))}");
 
     private static IEnumerable<string> Ports(FirewallOpening opening) =>
         opening.Ports.Select(range => $"{new PortRange(range.From, range.To).Text}/{opening.Protocol}");
