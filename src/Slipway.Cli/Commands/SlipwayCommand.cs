@@ -9,7 +9,7 @@ public abstract class SlipwayCommand(string name, string description) : Command(
     public abstract IReadOnlyList<Example> Examples { get; }
 
     /// <summary>
-    /// True if the command also warns about settings that are valid but questionable, because users base decisions on its output.
+    /// True if the command prints all warnings about the spec, including advice, because operators use it to review the spec.
     /// </summary>
     public virtual bool GivesAdvice => false;
 

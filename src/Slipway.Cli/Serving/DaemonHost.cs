@@ -99,6 +99,7 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
         var schedule = new CheckSchedule(settings.Interval, _time);
         Action<string> changed = schedule.ReportChange;
         services.AddSingleton(provider => CreateInstance<WatchKeeper>(provider, changed, _metrics.BrokenWatches));
+        services.AddSingleton<SpecWarningLog>();
         AddService(services, provider => CreateInstance<WatchedCluster>(provider, sessions, schedule));
         AddService(services, provider =>
             CreateInstance<DriftWatcher>(provider, provider.GetRequiredService<WatchedCluster>(), schedule, _metrics)

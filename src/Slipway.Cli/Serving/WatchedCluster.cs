@@ -26,9 +26,13 @@ internal interface IWatchedCluster
 }
 
 /// <summary>Keeps one session open with its watches, and replaces it when a file of the spec changes.</summary>
-internal sealed class WatchedCluster(CommandContext context, DaemonSessions sessions, CheckSchedule schedule, WatchKeeper watches)
-    : BackgroundService,
-        IWatchedCluster
+internal sealed class WatchedCluster(
+    CommandContext context,
+    DaemonSessions sessions,
+    CheckSchedule schedule,
+    WatchKeeper watches,
+    SpecWarningLog warnings
+) : BackgroundService, IWatchedCluster
 {
     /// <summary>The parallelism of a check. It is lower than in a run, because concurrent calls determine a check's peak memory.</summary>
     private const int NodesAtOnce = 12;
@@ -216,6 +220,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));
+            warnings.Update(lease.Session.Warnings);
             return _open;
         }
     }

@@ -56,6 +56,9 @@ public sealed record Diagnostic
     /// </summary>
     internal bool IsOldForm { get; init; }
 
+    /// <summary>True for an error that is shown as a warning, because the command works despite it.</summary>
+    internal bool IsToleratedError { get; init; }
+
     internal bool ClosesFile => Severity == Severity.Error && Stops is null;
 
     /// <summary>Creates an error about a whole file, or about input that has no line numbers.</summary>

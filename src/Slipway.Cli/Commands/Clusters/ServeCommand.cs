@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output.Views;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Failures;
@@ -116,7 +115,6 @@ internal sealed class ServeCommand : SlipwayCommand
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = sessions.Load(input, mayQuote: context.Environment.ErrorIsTerminal);
         context.Output.Redactor.Register(session.Secrets);
-        DiagnosticsView.Write(context, session.Warnings);
         ThrowIfGoneOnceRead(context.Settings.File ?? "", "-f");
         ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
         return session.Folder;

@@ -12,13 +12,23 @@ internal static class DiagnosticsView
 
     /// <summary>Downgrades errors to warnings, for a command that works despite them.</summary>
     public static IReadOnlyList<Diagnostic> AsWarnings(IEnumerable<Diagnostic> findings) =>
-        [.. findings.Select(finding => finding with { Severity = Severity.Warning })];
+        [
+            .. findings.Select(finding =>
+                finding.Severity == Severity.Error ? finding with { Severity = Severity.Warning, IsToleratedError = true } : finding
+            ),
+        ];
 
-    /// <summary>Prints warnings about the spec and its files. A command that shows a plan prints them after it.</summary>
-    public static void Write(CommandContext context, IEnumerable<Diagnostic> warnings)
+    /// <summary>
+    /// Prints the findings about the spec and its files. Every command prints the errors that it tolerates. Warnings appear only where the
+    /// operator reviews the spec or a plan, and then follow the plan.
+    /// </summary>
+    public static void Write(CommandContext context, IEnumerable<Diagnostic> findings)
     {
-        var givesAdvice = context.Parsed.CommandResult.Command is SlipwayCommand { GivesAdvice: true };
-        context.Output.Warnings.Add(AsWarnings(warnings).Where(finding => givesAdvice || !finding.IsAdvice));
+        var command = context.Parsed.CommandResult.Command as SlipwayCommand;
+        context.Output.Warnings.Add(AsWarnings(findings).Where(IsShown));
+
+        bool IsShown(Diagnostic finding) =>
+            command is { GivesAdvice: true } || (!finding.IsAdvice && (finding.IsToleratedError || command is { ShowsPlan: true }));
     }
 
     /// <summary>Prints the findings if they are only warnings.</summary>

@@ -188,8 +188,8 @@ public sealed class SopsTests : IDisposable
         var run = await RunAsync("config render --node cp1 --show-secrets");
 
         Assert.True(run.Out.Contains(_password, StringComparison.Ordinal), run.Error);
-        Assert.Equal(isNamed, run.Error.Contains("auth.password in plain text", StringComparison.Ordinal));
         Assert.Equal(2, _key.Decryptions);
+        Assert.Equal(isNamed, (await RunAsync("validate")).Error.Contains("auth.password in plain text", StringComparison.Ordinal));
     }
 
     [Fact]

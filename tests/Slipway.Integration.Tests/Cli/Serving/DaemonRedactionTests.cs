@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
@@ -164,23 +163,5 @@ public sealed class DaemonRedactionTests : DaemonTestBase
         Assert.All([plan.Warnings[0], plan.ConditionWarnings[0].Text, plan.Unknown[0].Reason, plan.Problems[0].Found], text =>
             Assert.EndsWith("(hidden)", text, StringComparison.Ordinal)
         );
-    }
-
-    private sealed class RecordedLog<T> : ILogger<T>
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => Lines.Add(formatter(state, exception));
     }
 }

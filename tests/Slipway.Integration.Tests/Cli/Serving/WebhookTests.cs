@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
@@ -11,7 +10,7 @@ namespace Slipway.Integration.Tests.Cli.Serving;
 
 public sealed class WebhookTests
 {
-    private readonly RecordedLog _log = new();
+    private readonly RecordedLog<Webhook> _log = new();
     private readonly string _secret = $"{Guid.NewGuid():N}";
 
     [Fact]
@@ -118,18 +117,5 @@ public sealed class WebhookTests
         await ended.Task.WaitAsync(cancel);
         await webhook.StopAsync(cancel);
         return bodies;
-    }
-
-    private sealed class RecordedLog : ILogger<Webhook>
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<T>(T state)
-            where T : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<T>(LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
-            Lines.Add(formatter(state, exception) + exception);
     }
 }

@@ -60,12 +60,18 @@ public sealed class SpecVersionsTests
     [InlineData("v1.13.9", "v1.99.0", "1.19.6", "Kubernetes v1.99.0")]
     [InlineData("v1.14.9", "v1.99.0", "1.19.6", "Kubernetes v1.99.0")]
     [InlineData("v1.13.9", "v1.35.9", "1.99.0", "Cilium v1.99.0")]
-    public async Task A_command_that_reads_warns_of_a_newer_version_and_works(string talos, string kubernetes, string cilium, string named)
+    public async Task A_newer_version_gets_a_warning_and_stops_no_command_that_reads(
+        string talos,
+        string kubernetes,
+        string cilium,
+        string named
+    )
     {
         var run = await RunAsync(Spec(talos, kubernetes, cilium), "2026-12-27", "talosconfig");
+        var validated = await RunAsync(Spec(talos, kubernetes, cilium), "2026-12-27", "validate");
 
         Assert.True(run.ExitCode == 0, run.Error);
-        Assert.Contains($"{named} is newer than this Slipway knows", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"{named} is newer than this Slipway knows", validated.Error, StringComparison.Ordinal);
     }
 
     [Theory]
