@@ -54,7 +54,7 @@ public sealed class GlobalOptions
         };
 
     public Option<bool> Verbose { get; } =
-        new("--verbose", "-v") { Description = "show more details, and stack traces of unexpected errors" };
+        new("--verbose", "-v") { Description = "show the details that a terminal omits, and stack traces of unexpected errors" };
 
     public Option<bool> Yes { get; } =
         new("--yes", "-y") { Description = "apply the plan without asking for approval; the plan is still printed" };

@@ -17,7 +17,7 @@ internal sealed class DoctorCommand : SlipwayCommand
         "use this talosconfig instead of a spec, and check each node against its own machine config"
     );
 
-    private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
+    private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures, as on a terminal" };
 
     public DoctorCommand()
         : base(
@@ -33,10 +33,12 @@ internal sealed class DoctorCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway doctor -f cluster.yaml", "check all nodes and the cluster"),
-        new("slipway doctor -f cluster.yaml --node worker1 --brief", "show the problems of one node"),
+        new("slipway doctor -f cluster.yaml --node worker1 -v", "show every check of one node"),
         new("slipway doctor -f cluster.yaml -o json", "print JSON for a script"),
         new("slipway doctor --talosconfig ./talosconfig --node 10.0.0.21", "check a node of a cluster that Slipway did not create"),
     ];
+
+    public override bool GivesAdvice => true;
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -82,7 +84,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
 {
     private readonly NodesOption _nodes = new();
 
-    private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
+    private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures, as on a terminal" };
 
     private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
 
@@ -98,7 +100,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway doctor network --brief", "show each problem with its cause and fix"),
+        new("slipway doctor network", "show each problem with its cause and fix"),
         new("slipway doctor network --node worker1 -o json", "print JSON for a script"),
     ];
 

@@ -54,7 +54,7 @@ internal sealed class VerifyCommand : SlipwayCommand
     public VerifyCommand()
         : base(
             "verify",
-            "Verify that Cilium, network policies and the XDP filter work. Shows the evidence for each criterion. Exits with code 4 if a "
+            "Verify that Cilium, network policies and the XDP filter work. With -v, shows the evidence. Exits with code 4 if a "
                 + "criterion fails, or 5 if one could not be checked"
         )
     {
@@ -63,7 +63,8 @@ internal sealed class VerifyCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway verify -f cluster.yaml", "show each criterion with its evidence"),
+        new("slipway verify -f cluster.yaml", "show the success criteria, and whatever needs attention"),
+        new("slipway verify -f cluster.yaml -v", "show each criterion with its evidence"),
         new("slipway verify -f cluster.yaml --html report.html", "also write the report as an HTML page"),
         new("slipway verify -f cluster.yaml --passive", "verify without starting probe pods"),
         new("slipway verify --provoke-guard worker1", "compare the packet loss of staked and unstaked senders under load"),

@@ -20,9 +20,10 @@ internal static class DoctorView
     private const int FineAnswers = 3;
 
     /// <summary>Prints the report. Lines that are identical on several nodes are printed once, with the nodes' names.</summary>
-    /// <param name="brief">Prints only problems.</param>
+    /// <param name="brief">Prints only problems, even to a file or pipe.</param>
     public static void Write(IAnsiConsole console, DoctorReport report, bool brief)
     {
+        brief |= console.IsBrief();
         if (!brief && report.Nodes is [var single])
         {
             WriteAll(console, single);

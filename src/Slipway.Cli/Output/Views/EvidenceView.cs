@@ -24,6 +24,12 @@ internal static class EvidenceView
 
     public static void Write(IAnsiConsole console, EvidenceReport report)
     {
+        if (console.IsBrief())
+        {
+            WriteSummary(console, report);
+            return;
+        }
+
         foreach (var area in report.Lines.GroupBy(line => line.Area))
         {
             console.Line($"[bold]{area.Key}[/]");
@@ -50,12 +56,29 @@ internal static class EvidenceView
     /// <summary>Prints the headline and the report's summary so that they fit on one 80x24 screen.</summary>
     public static void WriteBriefly(IAnsiConsole console, EvidenceReport report)
     {
+        WriteHeadline(console, report);
+        WriteEnd(console, report, BriefRows);
+    }
+
+    /// <summary>Prints the headline, the success criteria, and every criterion that failed or could not be checked.</summary>
+    private static void WriteSummary(IAnsiConsole console, EvidenceReport report)
+    {
+        WriteHeadline(console, report);
+        WriteEnd(console, report);
+
+        // WriteEnd omits the unknown criteria if any has failed.
+        if (report is { Failed: > 0, Obstacle: null })
+        {
+            WriteProblems(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Unknown)], int.MaxValue);
+        }
+    }
+
+    private static void WriteHeadline(IAnsiConsole console, EvidenceReport report)
+    {
         if (report.Obstacle is null)
         {
             console.Paragraph("", report.BriefHeadline, "bold");
         }
-
-        WriteEnd(console, report, BriefRows);
     }
 
     /// <summary>Prints the eight success criteria, and then the failed or unknown criteria that determine the exit code.</summary>
@@ -64,7 +87,7 @@ internal static class EvidenceView
     /// </param>
     public static void WriteEnd(IAnsiConsole console, EvidenceReport report, int room = int.MaxValue)
     {
-        var (worst, label, color) = report.Failed > 0 ? (EvidenceOutcome.Failed, "✗  ", "red") : (EvidenceOutcome.Unknown, "?  ", "yellow");
+        var worst = report.Failed > 0 ? EvidenceOutcome.Failed : EvidenceOutcome.Unknown;
         var problems = report.Lines.Where(line => line.Outcome == worst).ToList();
         var problemRows = problems.Sum(line => 1 + CountRows(console, Wrap(console, Explain(line))));
         var hintRows = CountRows(console, Wrap(console, report.NextSteps.Values.Select(step => NextLabel + step)));
@@ -78,11 +101,18 @@ internal static class EvidenceView
             return;
         }
 
+        WriteProblems(console, problems, room);
+    }
+
+    /// <param name="problems">Criteria with the same outcome, either failed or unknown.</param>
+    private static void WriteProblems(IAnsiConsole console, List<EvidenceLine> problems, int room)
+    {
         if (problems.Count == 0)
         {
             return;
         }
 
+        var (label, color) = problems[0].Outcome == EvidenceOutcome.Failed ? ("✗  ", "red") : ("?  ", "yellow");
         console.WriteLine();
         var named = problems.Count > room ? problems[..(room - 1)] : problems;
         var spare = room - problems.Count;

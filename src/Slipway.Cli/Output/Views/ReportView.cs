@@ -24,7 +24,8 @@ public static class ReportView
 
         // A validator operation queries only Kubernetes, so it has no node data to show.
         var restartsValidators = report.Phases is [var only] && PhaseIds.IsOfValidators(only.Phase);
-        if (report.Nodes.Count > 0 && !restartsValidators)
+        var showsNodes = !console.IsBrief() || report.Done.Any(ChangesNodeTable);
+        if (report.Nodes.Count > 0 && !restartsValidators && showsNodes)
         {
             console.Table(
                 report.Nodes,
@@ -58,35 +59,66 @@ public static class ReportView
             return;
         }
 
-        console.WriteLine($"  journal      {report.JournalFolder}");
+        if (!console.IsBrief())
+        {
+            console.WriteLine($"  journal      {report.JournalFolder}");
+        }
+
         if (restartsValidators)
         {
             console.WriteLine($"  next         {CommandPrinter.Line(console, "slipway validator status")}");
             return;
         }
 
-        // A fresh clone has no client configs, and not every run writes them.
+        // On a terminal, mention the client configs only when they are new.
+        var showsConfigs = !console.IsBrief() || report.Done.Any(action => action.Phase == PhaseIds.Access);
+        if (showsConfigs)
+        {
+            WriteClientConfigs(console, report);
+        }
+
+        WriteNextSteps(console, report, isVerified, suggestsKubectl: showsConfigs);
+    }
+
+    /// <summary>Checks whether the action may have changed a node's row in the table. A live config change does not.</summary>
+    private static bool ChangesNodeTable(PlannedAction action) =>
+        action.Node is not null && action is not { Kind: ActionKind.Update, Cost: ActionCost.Live };
+
+    /// <summary>Prints the paths of the client configs. A fresh clone has none, and not every run writes them.</summary>
+    private static void WriteClientConfigs(IAnsiConsole console, RunReport report)
+    {
         if (File.Exists(report.Talosconfig))
         {
             console.WriteLine($"  talosconfig  {report.Talosconfig}");
         }
 
-        var hasKubeconfig = File.Exists(report.Kubeconfig);
-        if (hasKubeconfig)
+        if (File.Exists(report.Kubeconfig))
         {
             console.WriteLine($"  kubeconfig   {report.Kubeconfig}");
         }
+    }
 
+    private static void WriteNextSteps(IAnsiConsole console, RunReport report, bool isVerified, bool suggestsKubectl)
+    {
         // After these runs, nodes may still be missing, including the one at the endpoint that kubectl needs.
         var mayLackNodes = !isVerified && report.Phases.Any(phase => phase.Phase is RestorePlanner.Phase or DeparturePlanner.ResetId);
-        if (mayLackNodes || !hasKubeconfig)
+        if (mayLackNodes || !File.Exists(report.Kubeconfig))
         {
             console.WriteLine($"  next         {CommandPrinter.Line(console, "slipway status")}");
             return;
         }
 
-        console.WriteLine($"  next         kubectl --kubeconfig {ShellText.Quote(report.Kubeconfig)} get nodes");
-        console.WriteLine($"               {CommandPrinter.Line(console, "slipway verify")}    (tests connections and network policies)");
+        var verify = $"{CommandPrinter.Line(console, "slipway verify")}    (tests connections and network policies)";
+        if (suggestsKubectl)
+        {
+            console.WriteLine($"  next         kubectl --kubeconfig {ShellText.Quote(report.Kubeconfig)} get nodes");
+            console.WriteLine($"               {verify}");
+        }
+        else
+        {
+            console.WriteLine($"  next         {verify}");
+        }
+
         if (isVerified)
         {
             WriteFilterSteps(console, report);

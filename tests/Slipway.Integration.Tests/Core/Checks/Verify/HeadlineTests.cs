@@ -44,6 +44,34 @@ public sealed class HeadlineTests
     }
 
     [Fact]
+    public void A_terminal_shows_every_failed_and_unknown_criterion_but_none_that_passed()
+    {
+        var well = Report(s_well);
+        var (failed, unknown, passed) = (well.Lines[0], well.Lines[1], well.Lines[2]);
+        var report = well with
+        {
+            Lines =
+            [
+                failed with
+                {
+                    Outcome = EvidenceOutcome.Failed,
+                },
+                unknown with
+                {
+                    Outcome = EvidenceOutcome.Unknown,
+                },
+                .. well.Lines.Skip(2),
+            ],
+        };
+
+        var rows = Screens.OnBriefTerminal(console => EvidenceView.Write(console, report)).Split('\n');
+
+        Assert.Contains($"✗  {failed.Asked}", rows);
+        Assert.Contains($"?  {unknown.Asked}", rows);
+        Assert.DoesNotContain(rows, row => row.Contains(passed.Asked, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Page_and_JSON_name_what_was_not_measured()
     {
         var report = Report(s_well with { Bench = null, Suite = null });
