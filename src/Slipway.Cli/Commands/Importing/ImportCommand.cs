@@ -41,7 +41,8 @@ internal sealed class ImportCommand : SlipwayCommand
     public ImportCommand()
         : base(
             "import",
-            "Generate a spec for a running Talos cluster. Can also convert the files of talhelper or topf. Changes nothing in the cluster"
+            "Generate a spec for a running Talos cluster. Can also convert the files of talhelper or topf. Changes nothing in the cluster. "
+                + "Exits with code 1 if the spec is incomplete, or 5 if a node or the Kubernetes API is unreachable"
         )
     {
         Arguments.Add(_file);

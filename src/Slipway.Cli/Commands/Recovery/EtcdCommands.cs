@@ -112,7 +112,11 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
     private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
 
     public EtcdSnapshotCommand()
-        : base("snapshot", "Save an etcd snapshot to a file. It contains every Kubernetes object, including all Secrets")
+        : base(
+            "snapshot",
+            "Save an etcd snapshot to a file. It contains every Kubernetes object, including all Secrets. Exits with code 4 if it saved "
+                + "the snapshot, but found a second etcd cluster"
+        )
     {
         Arguments.Add(_path);
         AddOptions([_node, _force, .. _talosconfig.All]);

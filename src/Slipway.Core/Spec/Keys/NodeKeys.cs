@@ -102,7 +102,7 @@ internal static class NodeKeys
                 Text(MiscFormats.Fingerprint),
                 "Certificate fingerprint of the machine in maintenance mode, as shown on its console (SHA-256 in base64). Required to "
                     + "install a control plane, because its machine config contains all CA keys. The fingerprint changes at each boot, "
-                    + "every 12 hours, and when the machine's clock is set.",
+                    + "every 12 hours, when the machine's clock is set, and when its address or hostname changes.",
                 (node, fingerprint) => node with { MaintenanceFingerprint = fingerprint }
             )
             .Key(

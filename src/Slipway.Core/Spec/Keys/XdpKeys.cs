@@ -104,7 +104,7 @@ internal static class XdpKeys
                 FileName,
                 "A stake list: a JSON file that maps IP addresses to their stake in lamports. Use it for nodes that cannot reach an RPC. "
                     + "The list is stored in the machine config, so update the file and run 'slipway up' regularly. If the list is more "
-                    + "than 2 days old, the mode guard drops nothing.",
+                    + "than 2 days old, unknown senders get larger rate limits, and the filter does not check payloads.",
                 (stake, file) => stake with { File = file.Path, FileLine = file.Line }
             );
 }
