@@ -56,7 +56,7 @@ to_svg() {
 cp "$here/../examples/jupiter.yaml" .
 run="slipway rehearse -f jupiter.yaml --verify"
 env -u NO_COLOR TERM=xterm LANG=C.UTF-8 script -qec "stty cols 80 rows 50; $run" /dev/null </dev/null >run.txt
-{ echo "\$ $run" && last_screen <run.txt; } | to_svg >"$here/run.svg"
+{ printf '$ %s\n...\n' "$run" && last_screen <run.txt | sed -n '/ is up:/,$p'; } | to_svg >"$here/run.svg"
 
 slipway rehearse --blank --dir lab >lab.log 2>&1 &
 started+=($!)
@@ -74,6 +74,6 @@ shows_validators() { [[ "$(curl -s --noproxy '*' "http://$listen/")" == *'id="va
 await shows_validators
 browser=(--headless --disable-gpu --hide-scrollbars --no-proxy-server --disable-background-networking --user-data-dir="$work/browser")
 [ "$EUID" -ne 0 ] || browser+=(--no-sandbox)
-"${SLIPWAY_CHROMIUM:-chromium}" "${browser[@]}" --host-resolver-rules="MAP * ~NOTFOUND, EXCLUDE 127.*" --window-size=1100,1140 \
+"${SLIPWAY_CHROMIUM:-chromium}" "${browser[@]}" --host-resolver-rules="MAP * ~NOTFOUND, EXCLUDE 127.*" --window-size=760,736 \
   --screenshot="$here/status.png" "http://$listen/" 2>browser.log
 echo "wrote run.svg and status.png in $here"
