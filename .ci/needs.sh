@@ -27,6 +27,7 @@ declare -A NEEDS=(
   [procps]="pkill:procps"
   [promtool]="promtool:prometheus"
   [script]="script:bsdutils"
+  [site]="mkdocs:mkdocs /usr/share/mkdocs/themes/material:mkdocs-material black:black mypy:mypy"
   [skopeo]="skopeo:skopeo"
   [umoci]="umoci:umoci"
   [wget]="wget:wget"

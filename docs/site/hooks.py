@@ -2,12 +2,13 @@
 
 import re
 from pathlib import Path
+from typing import Any, MutableMapping
 
 INDEX_ENTRY = re.compile(r"- \[(.+?)\]\((\S+\.md)\)")
 LIST_MARKER = re.compile(r"(?:[-*]|\d+\.) +")
 
 
-def on_config(config):
+def on_config(config: MutableMapping[str, Any]) -> None:
     """Builds the navigation from the manual's index, so that the pages are listed in one place only."""
     index = Path(config["docs_dir"], "docs", "README.md").read_text(encoding="utf-8")
     config["nav"] = [{"Home": "README.md"}, {"All pages": "docs/README.md"}]
@@ -15,17 +16,16 @@ def on_config(config):
         pages = [{title: f"docs/{path}"} for title, path in INDEX_ENTRY.findall(section)]
         if pages:
             config["nav"].append({section.splitlines()[0]: pages})
-    return config
 
 
-def on_page_markdown(markdown, **_):
+def on_page_markdown(markdown: str, **_: object) -> str:
     """Rewrites lists for Python-Markdown.
 
     GitHub aligns the content of a list item with the text after its marker. Python-Markdown needs four spaces for each level instead,
     and an empty line before an item that follows a paragraph or a code block of the previous item.
     """
-    lines = []
-    columns = []  # For each open list item, the column at which its content starts.
+    lines: list[str] = []
+    columns: list[int] = []  # For each open list item, the column at which its content starts.
     in_fence = False
     in_later_block = False
     for line in markdown.split("\n"):

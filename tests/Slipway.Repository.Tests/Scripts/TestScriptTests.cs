@@ -33,7 +33,7 @@ public sealed class TestScriptTests : IDisposable
     /// <summary>Three suites are started twice, and their fakes ignore the trait that splits them.</summary>
     [Theory]
     [InlineData("./test", 0, "6 passed, 0 failed, 10 skipped")]
-    [InlineData(".ci/run", 1, "6 passed, 15 failed, 0 skipped")]
+    [InlineData(".ci/run", 1, "6 passed, 16 failed, 0 skipped")]
     public async Task Tests_and_stages_that_cannot_run_are_counted_by_reason(string script, int exitCode, string counts)
     {
         var run = await _checkout.RunAsync(script);
