@@ -39,6 +39,7 @@ internal sealed class ServedKubernetes(
     private byte[] _newborn = [];
     private bool _hasLoadBalancer;
     private bool _stopped;
+    private volatile bool _isDown;
 
     public event Action<string, bool>? NodeReadyChanged;
 
@@ -97,12 +98,13 @@ internal sealed class ServedKubernetes(
     public void SetAvailable(bool available)
     {
         // Start an outage immediately instead of only queuing it. Otherwise the API could still respond after a power cut.
-        if (!available)
+        _isDown = !available;
+        if (_isDown)
         {
             _api?.Available = false;
         }
 
-        Order(() => _api?.Available = available);
+        Order(() => _api?.Available = available && !_isDown);
     }
 
     public void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) =>
