@@ -109,11 +109,54 @@ public sealed class FirewallPlanTests
     }
 
     [Fact]
-    public void A_brief_plan_shows_a_blocked_network_as_a_change_of_the_open_rules()
+    public void A_brief_plan_names_the_newly_blocked_network_among_many()
     {
-        var action = DescribeChange(Spec(policies => policies), Spec(policies => policies with { DenyCidrs = ["203.0.113.0/24"] }));
+        string[] denied = [.. Enumerable.Range(1, 5).Select(number => $"203.0.113.{number}/32")];
 
-        Assert.Contains("adds a firewall rule for everybody (not 203.0.113.0/24): 8000-10000/udp, 8000-8002/tcp", action.Consequences);
+        var action = DescribeChange(
+            Spec(policies => policies with { DenyCidrs = denied[..4] }),
+            Spec(policies => policies with { DenyCidrs = denied })
+        );
+
+        Assert.Equal("adds a firewall exception that blocks 203.0.113.5/32: 8000-10000/udp, 8000-8002/tcp", action.Consequences[0]);
+    }
+
+    [Theory]
+    [InlineData("::/0", "0.0.0.0/0", "0.0.0.0/0")]
+    [InlineData("::/0", "1.0.0.0/8 2.0.0.0/8 3.0.0.0/8 4.0.0.0/8 64.0.0.0/2", "1.0.0.0/8, 2.0.0.0/8, 3.0.0.0/8, 4.0.0.0/8, 64.0.0.0/2")]
+    public void A_changed_rule_names_every_new_source(string before, string after, string expected)
+    {
+        var spec = Spec(policies => policies);
+
+        var lines = Read(after).DescribeChangeFrom(Read(before), spec);
+
+        Assert.Equal(["removes the firewall rule for ::/0: 9100/tcp", $"adds a firewall rule for {expected}: 9100/tcp"], lines);
+
+        FirewallAccess Read(string subnets) =>
+            FirewallAccess.Read(
+                spec,
+                $$"""
+                {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
+                ---
+                apiVersion: v1alpha1
+                kind: NetworkRuleConfig
+                name: metrics
+                portSelector: {ports: [9100], protocol: tcp}
+                ingress: [{{string.Join(", ", subnets.Split(' ').Select(subnet => $"{{subnet: '{subnet}'}}"))}}]
+                """
+            )!;
+    }
+
+    [Fact]
+    public void A_brief_plan_keeps_the_settings_that_change_beside_the_firewall()
+    {
+        var spec = Spec(policies => policies);
+        var moved = spec with { Network = spec.Network with { ServiceCidrs = ["10.112.0.0/12"] } };
+
+        var action = DescribeChange(Spec(policies => policies with { HostFirewall = false }), moved);
+
+        Assert.Contains(action.Changes, change => change.After?.Contains("10.112.0.0/12", StringComparison.Ordinal) == true);
+        Assert.StartsWith($"change Talos' firewall and {action.Changes.Count} other setting", action.Summary, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -443,7 +486,7 @@ public sealed class FirewallPlanTests
 
     private static PlannedAction DescribeChange(ClusterSpec before, ClusterSpec after) =>
         FirewallDescription.DescribeByRules(
-            Planner.Plan(Desired(after), Sample.Converged(Desired(before))).Actions.Last(action => action.Phase == PhaseIds.Workers)
+            Planner.Plan(Desired(after), Sample.Converged(Desired(before))).Actions.First(action => action.Target == "w2")
         );
 
     private static ClusterSpec Spec(Func<PolicySpec, PolicySpec> change)

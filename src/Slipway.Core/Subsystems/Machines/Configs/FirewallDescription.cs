@@ -13,30 +13,55 @@ internal static class FirewallDescription
         var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var action in actions)
         {
-            var mayAffectFirewall = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
-            if (!mayAffectFirewall || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
+            if (Describe(desired, observed, action, firstNodeByRules) is { } firewall)
             {
-                yield return action;
-            }
-            else if (FirewallAccess.Read(desired.Spec, config.Reveal()) is { } access)
-            {
-                var rules = access.Describe(desired.Spec);
-                var previous = ReadActive(desired.Spec, observed.Nodes[action.Target]);
-                var changes = previous is null ? rules : access.DescribeChangeFrom(previous, desired.Spec);
-                yield return Attach(action, new(ListOnce(rules, action.Target), changes));
+                yield return action with
+                {
+                    Consequences = [.. action.Consequences, .. firewall.Consequences],
+                    Firewall = firewall,
+                };
             }
             else
             {
-                string[] ended = action.Changes.Any(FirewallAccess.IsEndedBy) ? [FirewallAccess.Ended] : [];
-                yield return Attach(action, new(ended, ended));
+                yield return action;
             }
         }
+    }
 
-        IReadOnlyList<string> ListOnce(IReadOnlyList<string> rules, string node)
+    /// <param name="firstNodeByRules">Maps each set of rules to the node for which it was first listed. This method adds new entries.</param>
+    /// <returns>Null if the action does not affect a firewall.</returns>
+    private static PlannedFirewall? Describe(
+        DesiredState desired,
+        ObservedState observed,
+        PlannedAction action,
+        Dictionary<string, string> firstNodeByRules
+    )
+    {
+        var mayAffectFirewall = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
+        if (!mayAffectFirewall || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
         {
-            var key = string.Join('\n', rules);
-            return firstNodeByRules.TryAdd(key, node) ? rules : [$"Talos' firewall has the same rules as on {firstNodeByRules[key]}"];
+            return null;
         }
+
+        if (FirewallAccess.Read(desired.Spec, config.Reveal()) is not { } access)
+        {
+            // A rule also restricts its ports without the default to block, so a rule that is added or changed must stay visible.
+            var onlyRemoves = action.Changes.Where(FirewallAccess.IsChangedBy).All(change => change.Kind == ChangeKind.Removed);
+            string[] ended = [FirewallAccess.Ended];
+            return action.Changes.Any(FirewallAccess.IsEndedBy) ? new(ended, onlyRemoves ? ended : []) : null;
+        }
+
+        var rules = access.Describe(desired.Spec);
+        var previous = ReadActive(desired.Spec, observed.Nodes[action.Target]);
+        var changes = previous is null ? rules : access.DescribeChangeFrom(previous, desired.Spec);
+        var key = string.Join('\n', rules);
+        if (firstNodeByRules.TryGetValue(key, out var firstNode))
+        {
+            return new([$"Talos' firewall has the same rules as on {firstNode}"], changes);
+        }
+
+        firstNodeByRules.Add(key, action.Target);
+        return new(rules, changes);
     }
 
     /// <summary>Returns the action with its firewall documents replaced by the rules that change.</summary>
@@ -52,7 +77,12 @@ internal static class FirewallDescription
         var notes = documents.Select(change => change.Note).OfType<string>().Distinct().Select(note => $"firewall change: {note}");
         return action with
         {
-            Summary = others.Count == 0 ? "change Talos' firewall" : action.Summary,
+            Summary = others.Count switch
+            {
+                0 => "change Talos' firewall",
+                1 => "change Talos' firewall and 1 other setting",
+                _ => $"change Talos' firewall and {others.Count} other settings",
+            },
             Consequences = [.. action.Consequences.Except(firewall.Consequences), .. firewall.RuleChanges, .. notes],
             Changes = others,
         };
@@ -60,13 +90,4 @@ internal static class FirewallDescription
 
     private static FirewallAccess? ReadActive(ClusterSpec spec, NodeObservation seen) =>
         (seen.ActiveConfig ?? seen.Config) is { } config ? FirewallAccess.Read(spec, config.Reveal()) : null;
-
-    private static PlannedAction Attach(PlannedAction action, PlannedFirewall firewall) =>
-        firewall.Consequences.Count == 0
-            ? action
-            : action with
-            {
-                Consequences = [.. action.Consequences, .. firewall.Consequences],
-                Firewall = firewall,
-            };
 }

@@ -58,38 +58,41 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
     public IReadOnlyList<string> Describe(ClusterSpec spec) =>
         [
             "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:",
-            .. ListRules(spec, openings).Select(rule => $"  {rule}"),
+            .. ListRules(spec, openings, MaxNamed).Select(rule => $"  {rule}"),
         ];
 
-    /// <summary>Describes the sources and ports that this firewall adds to the previous one, and those that it removes.</summary>
-    /// <returns>No lines if both admit the same.</returns>
-    public IReadOnlyList<string> DescribeChangeFrom(FirewallAccess previous, ClusterSpec spec) =>
+    /// <summary>Describes the sources and exceptions that this firewall adds to the previous one, and those that it removes.</summary>
+    /// <returns>No lines if both have the same rules.</returns>
+    public IReadOnlyList<string> DescribeChangeFrom(FirewallAccess previous, ClusterSpec spec)
+    {
+        return
         [
-            .. ListRules(spec, previous.ListMissingIn(this)).Select(rule => $"removes the firewall rule for {rule}"),
-            .. ListRules(spec, ListMissingIn(previous)).Select(rule => $"adds a firewall rule for {rule}"),
+            .. Label("removes the firewall rule for", previous.ListMissingIn(this, opening => opening.Subnets)),
+            .. Label("adds a firewall rule for", ListMissingIn(previous, opening => opening.Subnets)),
+            .. Label("removes the firewall exception that blocks", previous.ListMissingIn(this, opening => opening.Except)),
+            .. Label("adds a firewall exception that blocks", ListMissingIn(previous, opening => opening.Except)),
         ];
 
-    /// <summary>Lists each port range with the sources for which the other firewall has no such rule.</summary>
-    private IEnumerable<FirewallOpening> ListMissingIn(FirewallAccess other) =>
+        IEnumerable<string> Label(string label, IEnumerable<FirewallOpening> rules) =>
+            ListRules(spec, rules, maxNamed: int.MaxValue).Select(rule => $"{label} {rule}");
+    }
+
+    /// <summary>Lists each port range with the networks that this firewall names for it and the other firewall does not.</summary>
+    /// <param name="getNetworks">Selects a rule's sources or its exceptions. The result has the missing ones as its sources.</param>
+    private IEnumerable<FirewallOpening> ListMissingIn(FirewallAccess other, Func<FirewallOpening, IEnumerable<string>> getNetworks) =>
         from opening in openings
         from range in opening.Ports
-        let subnets = opening.Subnets.Except(other.ListSources(opening, range)).ToHashSet()
-        where subnets.Count > 0
-        select opening with
-        {
-            Ports = [range],
-            Subnets = subnets,
-        };
+        let known = other.FindRules(opening.Protocol, range).SelectMany(getNetworks)
+        let missing = getNetworks(opening).Except(known).ToHashSet()
+        where missing.Count > 0
+        select new FirewallOpening(opening.Document, opening.Protocol, [range], Subnets: missing, Except: new HashSet<string>());
 
-    /// <summary>Lists the sources of the rules that have this port range, and the same protocol and exceptions as the given rule.</summary>
-    private IEnumerable<string> ListSources(FirewallOpening like, (int From, int To) range) =>
-        openings
-            .Where(opening => opening.Protocol == like.Protocol && opening.Ports.Contains(range) && opening.Except.SetEquals(like.Except))
-            .SelectMany(opening => opening.Subnets);
+    private IEnumerable<FirewallOpening> FindRules(string protocol, (int From, int To) range) =>
+        openings.Where(opening => opening.Protocol == protocol && opening.Ports.Contains(range));
 
-    private static IEnumerable<string> ListRules(ClusterSpec spec, IEnumerable<FirewallOpening> rules) =>
+    private static IEnumerable<string> ListRules(ClusterSpec spec, IEnumerable<FirewallOpening> rules, int maxNamed) =>
         rules
-            .GroupBy(opening => Name(spec, opening), StringComparer.Ordinal)
+            .GroupBy(opening => Name(spec, opening, maxNamed), StringComparer.Ordinal)
             .Select(group => $"{group.Key}: {string.Join(", ", group.SelectMany(Ports))}");
 
     private static IEnumerable<string> Ports(FirewallOpening opening) =>
@@ -98,9 +101,9 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
     /// <summary>
     /// Names the sources of a rule, such as <c>operators, nodes</c>. Addresses that are not in the spec are shown literally.
     /// </summary>
-    private static string Name(ClusterSpec spec, FirewallOpening opening)
+    private static string Name(ClusterSpec spec, FirewallOpening opening, int maxNamed)
     {
-        if (s_everybody.Any(opening.Subnets.Contains))
+        if (s_everybody.All(opening.Subnets.Contains))
         {
             return $"everybody{Except(opening)}";
         }
@@ -125,10 +128,10 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
             }
         }
 
-        names.AddRange(rest.Order(StringComparer.Ordinal).Take(MaxNamed));
-        return string.Join(", ", names) + (rest.Count > MaxNamed ? $" and {rest.Count - MaxNamed} more" : "") + Except(opening);
+        names.AddRange(rest.Order(StringComparer.Ordinal).Take(maxNamed));
+        return string.Join(", ", names) + (rest.Count > maxNamed ? $" and {rest.Count - maxNamed} more" : "") + Except(opening);
     }
 
     private static string Except(FirewallOpening opening) =>
-        opening.Except.Count == 0 ? "" : $" (not {string.Join(", ", opening.Except.Order(StringComparer.Ordinal).Take(MaxNamed))})";
+        opening.Except.Count == 0 ? "" : $" (not {ShortList.Names([.. opening.Except.Order(StringComparer.Ordinal)], MaxNamed)})";
 }
