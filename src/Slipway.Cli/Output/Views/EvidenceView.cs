@@ -26,7 +26,7 @@ internal static class EvidenceView
     {
         if (console.IsBrief())
         {
-            WriteSummary(console, report);
+            WriteForTerminal(console, report);
             return;
         }
 
@@ -60,17 +60,42 @@ internal static class EvidenceView
         WriteEnd(console, report, BriefRows);
     }
 
-    /// <summary>Prints the headline, the success criteria, and every criterion that failed or could not be checked.</summary>
-    private static void WriteSummary(IAnsiConsole console, EvidenceReport report)
+    /// <summary>Prints the headline, the success criteria, and then whatever needs attention, with the failures last.</summary>
+    private static void WriteForTerminal(IAnsiConsole console, EvidenceReport report)
     {
         WriteHeadline(console, report);
-        WriteEnd(console, report);
-
-        // WriteEnd omits the unknown criteria if any has failed.
-        if (report is { Failed: > 0, Obstacle: null })
+        WriteSuccess(console, report, showsNextSteps: true);
+        if (report.Obstacle is { } obstacle)
         {
-            WriteProblems(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Unknown)], int.MaxValue);
+            WriteObstacle(console, obstacle);
+            return;
         }
+
+        WriteUnknown(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Unknown)]);
+        WriteProblems(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)], room: int.MaxValue);
+    }
+
+    /// <summary>Prints each reason once, because a single unreachable node makes most criteria unknown.</summary>
+    private static void WriteUnknown(IAnsiConsole console, List<EvidenceLine> unknown)
+    {
+        if (unknown.Count == 0)
+        {
+            return;
+        }
+
+        console.WriteLine();
+        console.Paragraph(
+            "?  ",
+            unknown is [var only] ? only.Asked : $"{unknown.Count} criteria could not be checked (-v lists them)",
+            "yellow"
+        );
+        Wrap(console, unknown.SelectMany(Explain).Distinct()).ForEach(row => console.WriteLine(row));
+    }
+
+    private static void WriteObstacle(IAnsiConsole console, string obstacle)
+    {
+        console.WriteLine();
+        console.Paragraph("?  ", $"The cluster could not be checked: {obstacle}", "yellow");
     }
 
     private static void WriteHeadline(IAnsiConsole console, EvidenceReport report)
@@ -96,8 +121,7 @@ internal static class EvidenceView
         WriteSuccess(console, report, showsNextSteps: problems.Count == 0 || problemRows + hintRows <= room);
         if (report.Obstacle is { } obstacle)
         {
-            console.WriteLine();
-            console.Paragraph("?  ", $"The cluster could not be checked: {obstacle}", "yellow");
+            WriteObstacle(console, obstacle);
             return;
         }
 

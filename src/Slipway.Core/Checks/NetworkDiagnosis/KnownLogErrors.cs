@@ -69,7 +69,7 @@ internal static class KnownLogErrors
             "program.refused",
             LogPattern("load program: |program is too large|verifier error|failed to load (objects|eBPF collection)"),
             "the kernel refuses one of Cilium's programs",
-            "use a Cilium release that was tested with this kernel; 'slipway doctor' shows the kernel"
+            "use a Cilium release that was tested with this kernel; 'slipway doctor -v' shows the kernel"
         ),
         new(
             "bandwidth.sysctl",

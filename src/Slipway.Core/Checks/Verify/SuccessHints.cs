@@ -6,7 +6,7 @@ namespace Slipway.Core.Evidence;
 /// <summary>Suggests the next command for success criteria that are not set up or not measured. A failure carries its own fix.</summary>
 internal static class SuccessHints
 {
-    private const string ShowDetails = "run 'slipway verify' for the reason";
+    private const string ShowDetails = "run 'slipway verify -v' for the reason";
 
     /// <summary>The next steps, by the id of their success criterion.</summary>
     public static Dictionary<string, string> Create(ClusterAnswers answers, EvidenceReport report) =>

@@ -72,6 +72,18 @@ public sealed class HeadlineTests
     }
 
     [Fact]
+    public void A_terminal_shows_the_common_reason_of_many_unknown_criteria_once()
+    {
+        var report = Report(s_well);
+        var proof = Proof.From(command: null, Finding.Unknown("w2: does not respond"));
+        var lines = report.Lines.Select(line => line with { Outcome = EvidenceOutcome.Unknown, Proofs = [proof] });
+
+        var rows = Screens.OnBriefTerminal(console => EvidenceView.Write(console, report with { Lines = [.. lines] })).Split('\n');
+
+        Assert.Single(rows, row => row.Contains("w2: does not respond", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Page_and_JSON_name_what_was_not_measured()
     {
         var report = Report(s_well with { Bench = null, Suite = null });

@@ -213,7 +213,7 @@ internal sealed class EnforcementTrial(
 
                 return seen is { IsAudit: true, IsSettled: true } ? null : "the agent has not taken its policies yet";
             },
-            reason => Failed(node, AgentFailure, "the node's policies count packets", reason, "'slipway verify' shows all agents"),
+            reason => Failed(node, AgentFailure, "the node's policies count packets", reason, "'slipway verify -v' shows all agents"),
             cancellationToken
         );
         return host;
