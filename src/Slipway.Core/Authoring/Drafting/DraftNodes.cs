@@ -27,7 +27,7 @@ internal static class DraftNodes
         var names = ChooseNames(nodes);
         var networks = DraftNetwork.Choose(nodes, others);
         var marks = new HardwareIdentifiers([.. nodes.Select(node => node.Observation)], others);
-        var kinds = new HashSet<string>(StringComparer.Ordinal);
+        var kinds = nodes.Select(node => DescribeKind(node.Observation.Disks)).ToList();
         for (var i = 0; i < nodes.Count; i++)
         {
             lines.Append(2, $"- name: {YamlScalars.Write(names[i])}");
@@ -50,12 +50,13 @@ internal static class DraftNodes
 
             WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address));
             var disks = nodes[i].Observation.Disks;
-            if (kinds.Add(DescribeKind(disks)))
+            var chosen = InstallDiskGuess.Choose(disks);
+            if (kinds.IndexOf(kinds[i]) == i)
             {
-                WriteUnselectedDisks(lines, disks, marks);
+                WriteUnselectedDisks(lines, disks.Where(disk => disk != chosen), marks);
             }
 
-            WriteInstall(lines, disks, marks);
+            WriteInstall(lines, chosen, disks, marks);
             var image = DraftImage.Read(nodes[i]);
             (others.Count == 0 ? image : image.LimitTo(others)).Write(lines);
             DraftInterfaces.Write(lines, networks[i]);
@@ -92,19 +93,22 @@ internal static class DraftNodes
     private static string DescribeKind(IReadOnlyList<DiskObservation> disks) =>
         string.Join('\n', disks.Select(disk => $"{DescribeHardware(disk)} {disk.Content} {disk.ReadOnly} {disk.IsSystemDisk}"));
 
-    private static void WriteUnselectedDisks(CommentedYamlBuilder lines, IReadOnlyList<DiskObservation> disks, HardwareIdentifiers marks)
+    private static void WriteUnselectedDisks(CommentedYamlBuilder lines, IEnumerable<DiskObservation> disks, HardwareIdentifiers marks)
     {
-        var chosen = InstallDiskGuess.Choose(disks);
-        foreach (var other in disks.Where(disk => disk != chosen))
+        foreach (var other in disks)
         {
             var identifier = marks.Find(other) is var (key, value) ? $", {key} {value}" : "";
             lines.Comment(4, $"not selected: {Describe(other, identifier)}{(other.ReadOnly ? " (read-only)" : "")}");
         }
     }
 
-    private static void WriteInstall(CommentedYamlBuilder lines, IReadOnlyList<DiskObservation> disks, HardwareIdentifiers marks)
+    private static void WriteInstall(
+        CommentedYamlBuilder lines,
+        DiskObservation? chosen,
+        IReadOnlyList<DiskObservation> disks,
+        HardwareIdentifiers marks
+    )
     {
-        var chosen = InstallDiskGuess.Choose(disks);
         lines.Append(4, "install:");
         if (chosen is null)
         {
