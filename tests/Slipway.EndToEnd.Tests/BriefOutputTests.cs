@@ -16,8 +16,9 @@ public sealed class BriefOutputTests
     public async Task With_five_healthy_nodes_the_checks_fit_40_lines_and_a_live_change_ends_with_the_next_step()
     {
         await using var lab = await Lab.StartAsync(3, 2, Cancel);
-        var built = await lab.UpAsync();
+        var built = await OnTerminalAsync(lab, "up", "--yes");
         Assert.True(built.ExitCode == 0, built.Error);
+        Assert.Contains("\n  kubeconfig ", built.Out, StringComparison.Ordinal);
 
         foreach (var command in (string[])["doctor", "verify", "status"])
         {
@@ -39,6 +40,21 @@ public sealed class BriefOutputTests
         var rebooted = await OnTerminalAsync(lab, "reboot", "cp2", "--yes");
         Assert.StartsWith(NodeTable, rebooted.Out, StringComparison.Ordinal);
         Assert.StartsWith(NodeTable, (await lab.UpAsync()).Out, StringComparison.Ordinal);
+
+        await lab.ChangeSpecAsync(spec => spec + "policies: {hostFirewall: true}\n", Cancel);
+        var plan = await OnTerminalAsync(lab, "plan");
+        Assert.Contains("change Talos' firewall", plan.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("NetworkRuleConfig", plan.Out, StringComparison.Ordinal);
+        Assert.Contains("NetworkRuleConfig", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_terminal_gets_the_format_as_a_second_line_of_the_version()
+    {
+        var folder = Path.GetTempPath();
+
+        Assert.Matches(@"\Aslipway .*\nformat \d+\n\z", (await SlipwayProcess.OnTerminalAsync(200, folder, "version")).Out);
+        Assert.Matches(@"\Aslipway .*\n\z", (await SlipwayProcess.InMemoryAsync(folder, "version")).Out);
     }
 
     [Fact]
@@ -53,6 +69,29 @@ public sealed class BriefOutputTests
         {
             var run = await lab.SlipwayAsync(command.Split(' '));
             Assert.Equal((command, reviews.Contains(command)), (command, run.Error.Contains(SpecWarning, StringComparison.Ordinal)));
+        }
+
+        Assert.Single(await ReadDaemonLogAsync(lab), line => line.Contains(SpecWarning, StringComparison.Ordinal));
+    }
+
+    /// <summary>Runs the daemon until its first check has ended.</summary>
+    private static async Task<List<string>> ReadDaemonLogAsync(Lab lab)
+    {
+        using var daemon = SlipwayProcess.Launch(new() { Folder = lab.Folder }, "serve", "--listen", DaemonAddress.Next());
+        try
+        {
+            List<string> lines = [];
+            while (lines is [] || !lines[^1].Contains("matches the spec", StringComparison.Ordinal))
+            {
+                var line = await daemon.StandardOutput.ReadLineAsync(Cancel).AsTask().WaitAsync(SlipwayProcess.Patience, Cancel);
+                lines.Add(line ?? throw new InvalidOperationException("the daemon has exited"));
+            }
+
+            return lines;
+        }
+        finally
+        {
+            daemon.Kill();
         }
     }
 

@@ -177,7 +177,7 @@ public sealed partial record ClusterSession
         }
 
         context.Output.Redactor.Register([.. secrets.Secrets, .. builder.Texts, .. SecretsBeside(spec, request)]);
-        DiagnosticsView.Write(context, findings);
+        DiagnosticsView.WriteRelevant(context, findings);
         // Use talosctl's key type for a faster start. An Ed25519 identity bypasses .NET's TLS stack, which reads the whole system trust
         // store before its first handshake.
         var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], s_runIdentity, request.Time.GetUtcNow()).Pair;

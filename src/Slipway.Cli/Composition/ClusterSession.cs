@@ -78,7 +78,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
         context.SecretsPath = Desired.SecretsPath;
         context.Output.Commands.Kubeconfig = Folder.Kubeconfig;
         context.Output.Commands.Talosconfig = File.Exists(Folder.Talosconfig) ? Folder.Talosconfig : null;
-        DiagnosticsView.Write(context, Warnings);
+        DiagnosticsView.WriteRelevant(context, Warnings);
     }
 
     /// <summary>Returns a context for gathering facts. It reports no progress, and throws on any attempted change.</summary>

@@ -33,7 +33,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder File
         }
 
         context.Output.Commands.Kubeconfig = new StateFolder(Path.Combine(request.StateFolder, spec.Name)).Kubeconfig;
-        DiagnosticsView.Write(context, result.Findings);
+        DiagnosticsView.WriteRelevant(context, result.Findings);
         return new LoadedSpec(spec.WithArchives(path => UserPaths.Resolve(path, request.Folder)), request.File, request.OpenFolder());
     }
 
@@ -51,7 +51,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder File
         var errors = findings.Where(finding => finding.Severity == Severity.Error).Distinct().ToList();
         if (errors.Count > 0)
         {
-            DiagnosticsView.Write(context, errors);
+            DiagnosticsView.WriteRelevant(context, errors);
             context.Output.Warn("addresses and links that config patches or base configs assign to nodes may be missing here");
         }
 

@@ -20,24 +20,19 @@ internal sealed class DaemonSessions(CommandContext context, string? serviceAcco
     /// Removes an error's text and keeps only its location. An error may quote any part of a file, and the log and the HTTP endpoints may
     /// have readers who are not allowed to see the files.
     /// </summary>
-    private static Diagnostic WithoutText(Diagnostic finding) =>
+    public static Diagnostic WithoutText(Diagnostic finding) =>
         Diagnostic.AtLine(finding.File, finding.Line, finding.Column, "something is wrong here", hint: Hint) with
         {
             Severity = finding.Severity,
         };
 
-    /// <summary>Loads the spec. Its warnings keep their text, from which the log removes the session's secrets.</summary>
     /// <param name="mayQuote">True to keep the errors' text, if only the operator at a terminal will read them.</param>
     /// <exception cref="BadInputException">A file has errors.</exception>
     public ClusterSession Load(SpecInput input, bool mayQuote = false)
     {
         try
         {
-            var session = serviceAccounts is null
-                ? context.Environment.Sessions(input)
-                : ClusterSession.LoadWithoutKeys(input, serviceAccounts);
-            var warnings = session.Warnings.Select(finding => finding.IsToleratedError && !mayQuote ? WithoutText(finding) : finding);
-            return session with { Warnings = [.. warnings.Distinct()] };
+            return serviceAccounts is null ? context.Environment.Sessions(input) : ClusterSession.LoadWithoutKeys(input, serviceAccounts);
         }
         catch (BadInputException error) when (!mayQuote)
         {

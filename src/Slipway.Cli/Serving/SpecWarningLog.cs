@@ -4,7 +4,10 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Logs each warning about the spec when it first appears, however often the daemon reloads the spec.</summary>
+/// <summary>
+/// Logs each warning about the spec when it first appears, however often the daemon reloads the spec. Of an error that the daemon
+/// tolerates, it logs only the location.
+/// </summary>
 internal sealed partial class SpecWarningLog(Redactor redactor, ILogger<SpecWarningLog> logger)
 {
     private readonly ILogger _logger = logger;
@@ -16,7 +19,8 @@ internal sealed partial class SpecWarningLog(Redactor redactor, ILogger<SpecWarn
     {
         foreach (var warning in warnings.Where(warning => !_known.Contains(WithoutPosition(warning))))
         {
-            LogWarning(redactor.Redact(warning.ToString()));
+            var isError = warning.AsWarning().IsToleratedError;
+            LogWarning(redactor.Redact($"{(isError ? DaemonSessions.WithoutText(warning) : warning)}"));
         }
 
         _known = [.. warnings.Select(WithoutPosition)];

@@ -45,12 +45,7 @@ public static class SpecReader
     /// is planned.
     /// </summary>
     private static SpecResult Open(SpecResult read) =>
-        read.Spec is null
-            ? read
-            : read with
-            {
-                Findings = [.. read.Findings.Select(finding => finding with { Severity = Severity.Warning })],
-            };
+        read.Spec is null ? read : read with { Findings = [.. read.Findings.Select(finding => finding.AsWarning())] };
 
     private static SpecResult Read(string file, string text, IEnumerable<SpecRule> rules)
     {

@@ -359,11 +359,11 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         var exports = _assigned.Where(variable => _exported.Contains(variable.Key)).ToList();
         _problems.AddRange(
             from variable in exports
-            from part in variable.Value.Parts
-            where part.Variable is not null
+            where variable.Value.Parts.Any(part => part.Variable is not null)
+            // Do not name the variable: in a password such as "Pa$sword", its name is a part of the secret.
             select new ScriptProblem(
                 variable.Value.Place,
-                $"{variable.Key} uses {part.Text}, which the script does not set",
+                $"{variable.Key} uses a variable that the script does not set",
                 $"remove the line, and set {variable.Key} under variables or in a Secret that variablesFrom lists"
             )
         );

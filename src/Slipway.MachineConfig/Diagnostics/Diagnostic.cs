@@ -57,9 +57,13 @@ public sealed record Diagnostic
     internal bool IsOldForm { get; init; }
 
     /// <summary>True for an error that is shown as a warning, because the command works despite it.</summary>
-    internal bool IsToleratedError { get; init; }
+    internal bool IsToleratedError { get; private init; }
 
     internal bool ClosesFile => Severity == Severity.Error && Stops is null;
+
+    /// <summary>Downgrades an error to a warning, for a command that works despite it.</summary>
+    internal Diagnostic AsWarning() =>
+        Severity == Severity.Error ? this with { Severity = Severity.Warning, IsToleratedError = true } : this;
 
     /// <summary>Creates an error about a whole file, or about input that has no line numbers.</summary>
     public static Diagnostic ForFile(string file, string message, string? expected = null, string? hint = null) =>

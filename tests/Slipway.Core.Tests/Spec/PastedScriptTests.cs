@@ -127,6 +127,23 @@ public sealed class PastedScriptTests
         );
 
     [Fact]
+    public void A_dollar_sign_in_an_exported_password_is_reported_without_quoting_the_password()
+    {
+        var (_, findings) = SpecReader.Read("cluster.yaml", With("export METRICS=\"p=Pa$sw0rd\"\nagave-validator --private-rpc"));
+
+        Assert.Contains(findings, finding => finding.Message.Contains("METRICS uses", StringComparison.Ordinal));
+        Assert.DoesNotContain("sw0rd", string.Join('\n', findings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_error_that_stops_only_a_validator_is_marked_so_that_every_command_prints_it()
+    {
+        var (_, findings) = SpecReader.Read("cluster.yaml", With("A=a(b\nagave-validator --private-rpc\nrm x"));
+
+        Assert.True(findings.First(finding => finding.Stops is not null).IsToleratedError);
+    }
+
+    [Fact]
     public void A_value_that_Agave_refuses_stops_only_its_validator()
     {
         var spec = SpecReader.Read("cluster.yaml", With("--limit-blockstore-size 50000000")).Spec!;

@@ -53,6 +53,8 @@ internal sealed class ApproveCommand : SlipwayCommand
         ),
     ];
 
+    internal override bool ShowsPlan => true;
+
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var name = context.Get(_node);

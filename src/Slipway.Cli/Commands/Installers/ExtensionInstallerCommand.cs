@@ -91,7 +91,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.ReadForInstallers(input.File, input.Text);
         var spec = read.Spec?.WithArchives(path => UserPaths.Resolve(path, input.Folder)) ?? throw new BadInputException(read.Findings);
-        DiagnosticsView.Write(context, read.Findings);
+        DiagnosticsView.WriteRelevant(context, read.Findings);
         var requests = await CollectAsync(context, input, spec, cancellationToken);
         var target = context.FullPath(context.Get(_target)!);
         var keys = context.FullPath(context.Get(_keys)!);

@@ -12,17 +12,13 @@ internal static class DiagnosticsView
 
     /// <summary>Downgrades errors to warnings, for a command that works despite them.</summary>
     public static IReadOnlyList<Diagnostic> AsWarnings(IEnumerable<Diagnostic> findings) =>
-        [
-            .. findings.Select(finding =>
-                finding.Severity == Severity.Error ? finding with { Severity = Severity.Warning, IsToleratedError = true } : finding
-            ),
-        ];
+        [.. findings.Select(finding => finding.AsWarning())];
 
     /// <summary>
     /// Prints the findings about the spec and its files. Every command prints the errors that it tolerates. Warnings appear only where the
     /// operator reviews the spec or a plan, and then follow the plan.
     /// </summary>
-    public static void Write(CommandContext context, IEnumerable<Diagnostic> findings)
+    public static void WriteRelevant(CommandContext context, IEnumerable<Diagnostic> findings)
     {
         var command = context.Parsed.CommandResult.Command as SlipwayCommand;
         context.Output.Warnings.Add(AsWarnings(findings).Where(IsShown));

@@ -188,7 +188,7 @@ public sealed class PendingWarningsTests
         {
             output.Warnings.DefersFindings = true;
             var context = new CommandContext(CommandTree.Build().Parse([]), settings, output, environment);
-            DiagnosticsView.Write(context, findings);
+            DiagnosticsView.WriteRelevant(context, findings);
             if (proposal is not null && isDryRun)
             {
                 OperationCommand.Print(context, proposal);

@@ -37,6 +37,19 @@ public sealed class SpecWarningLogTests
         Assert.EndsWith($"found {Sensitive.Mask}", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Each_tolerated_error_is_logged_without_its_text()
+    {
+        var warnings = new SpecWarningLog(_redactor, _log);
+        var first = Diagnostic.AtLine("cluster.yaml", 3, 1, "found hunter-22").AsWarning();
+
+        warnings.Update([first]);
+        warnings.Update([first, Diagnostic.AtLine("cluster.yaml", 7, 1, "found hunter-23")]);
+
+        Assert.Equal(["cluster.yaml:3:1", "cluster.yaml:7:1"], _log.Lines.Select(line => line.Split(": ")[0]));
+        Assert.DoesNotContain(_log.Lines, line => line.Contains("hunter", StringComparison.Ordinal));
+    }
+
     private static Diagnostic CreateWarning(int line, string message) =>
         Diagnostic.AtLine("cluster.yaml", line, 1, message) with
         {
