@@ -28,7 +28,7 @@ internal static class FirewallDescription
         }
     }
 
-    /// <param name="firstNodeByRules">Maps each set of rules to the node for which it was first listed. This method adds new entries.</param>
+    /// <param name="firstNodeByRules">Maps each set of rules to the first node that lists it. This method adds new entries.</param>
     /// <returns>Null if the action does not affect a firewall.</returns>
     private static PlannedFirewall? Describe(
         DesiredState desired,
