@@ -128,8 +128,12 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
             }
         }
 
-        names.AddRange(rest.Order(StringComparer.Ordinal).Take(maxNamed));
-        return string.Join(", ", names) + (rest.Count > maxNamed ? $" and {rest.Count - maxNamed} more" : "") + Except(opening);
+        if (rest.Count > 0)
+        {
+            names.Add(ShortList.Names([.. rest.Order(StringComparer.Ordinal)], maxNamed));
+        }
+
+        return string.Join(", ", names) + Except(opening);
     }
 
     private static string Except(FirewallOpening opening) =>
