@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
-using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
@@ -10,11 +8,9 @@ using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollbacks;
 using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 using Slipway.Testing.Clusters;
-using Slipway.Testing.Configs;
-using Slipway.Testing.Credentials;
+using static Slipway.Core.Tests.Engine.Plans.FirewallSpecs;
 
 namespace Slipway.Core.Tests.Engine.Plans;
 
@@ -34,7 +30,7 @@ public sealed class FirewallPlanTests
         bool onControlPlane
     )
     {
-        var spec = Spec(policies => policies with { HostFirewall = wanted, Audit = audit });
+        var spec = CreateSpec(policies => policies with { HostFirewall = wanted, Audit = audit });
 
         Assert.Equal(onValidator, TalosFirewall.IsOn(spec, spec.Nodes.Single(node => node.Name == "w1")));
         Assert.Equal(onControlPlane, TalosFirewall.IsOn(spec, spec.ControlPlanes.First()));
@@ -45,7 +41,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void Where_it_would_cut_off_operators_or_nodes_it_stays_off_and_that_is_said()
     {
-        var spec = Spec(policies => policies);
+        var spec = CreateSpec(policies => policies);
         var nameless = spec with { Network = spec.Network with { OperatorCidrs = [] } };
         var named = spec with { Nodes = [.. spec.Nodes.Select(node => node.Name == "cp1" ? node with { Address = "cp1.example" } : node)] };
 
@@ -62,8 +58,8 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_plan_says_once_for_equal_nodes_who_gets_in()
     {
-        var desired = Desired(Spec(policies => policies with { RpcClients = [RpcClient.Operators] }));
-        var open = Desired(Spec(policies => policies with { HostFirewall = false }));
+        var desired = Desired(CreateSpec(policies => policies with { RpcClients = [RpcClient.Operators] }));
+        var open = Desired(CreateSpec(policies => policies with { HostFirewall = false }));
 
         var workers = Planner.Plan(desired, Sample.Converged(open)).Actions.Where(action => action.Phase == PhaseIds.Workers).ToList();
 
@@ -90,89 +86,10 @@ public sealed class FirewallPlanTests
     }
 
     [Fact]
-    public void A_brief_plan_lists_only_the_rules_that_change_and_no_documents()
-    {
-        var spec = Spec(policies => policies);
-        var moved = spec with { Network = spec.Network with { OperatorCidrs = ["198.51.100.0/24"] } };
-
-        var action = DescribeChange(spec, moved);
-
-        Assert.Empty(action.Changes);
-        Assert.Equal(
-            [
-                "removes the firewall rule for 192.0.2.0/24: 50000-50001/tcp, 10250/tcp",
-                "adds a firewall rule for operators: 50000-50001/tcp, 10250/tcp",
-                "firewall change: tested for 1m first",
-            ],
-            action.Consequences
-        );
-    }
-
-    [Fact]
-    public void A_brief_plan_names_the_newly_blocked_network_among_many()
-    {
-        string[] denied = [.. Enumerable.Range(1, 5).Select(number => $"203.0.113.{number}/32")];
-
-        var action = DescribeChange(
-            Spec(policies => policies with { DenyCidrs = denied[..4] }),
-            Spec(policies => policies with { DenyCidrs = denied })
-        );
-
-        Assert.Equal("adds a firewall exception that blocks 203.0.113.5/32: 8000-10000/udp, 8000-8002/tcp", action.Consequences[0]);
-    }
-
-    [Theory]
-    [InlineData("::/0", "0.0.0.0/0", "0.0.0.0/0")]
-    [InlineData("::/0", "1.0.0.0/8 2.0.0.0/8 3.0.0.0/8 4.0.0.0/8 64.0.0.0/2", "1.0.0.0/8, 2.0.0.0/8, 3.0.0.0/8, 4.0.0.0/8, 64.0.0.0/2")]
-    public void A_changed_rule_names_every_new_source(string before, string after, string expected)
-    {
-        var spec = Spec(policies => policies);
-
-        var lines = Read(after).DescribeChangeFrom(Read(before), spec);
-
-        Assert.Equal(["removes the firewall rule for ::/0: 9100/tcp", $"adds a firewall rule for {expected}: 9100/tcp"], lines);
-
-        FirewallAccess Read(string subnets) =>
-            FirewallAccess.Read(
-                spec,
-                $$"""
-                {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
-                ---
-                apiVersion: v1alpha1
-                kind: NetworkRuleConfig
-                name: metrics
-                portSelector: {ports: [9100], protocol: tcp}
-                ingress: [{{string.Join(", ", subnets.Split(' ').Select(subnet => $"{{subnet: '{subnet}'}}"))}}]
-                """
-            )!;
-    }
-
-    [Fact]
-    public void A_brief_plan_keeps_the_settings_that_change_beside_the_firewall()
-    {
-        var spec = Spec(policies => policies);
-        var moved = spec with { Network = spec.Network with { ServiceCidrs = ["10.112.0.0/12"] } };
-
-        var action = DescribeChange(Spec(policies => policies with { HostFirewall = false }), moved);
-
-        Assert.Contains(action.Changes, change => change.After?.Contains("10.112.0.0/12", StringComparison.Ordinal) == true);
-        Assert.StartsWith($"change Talos' firewall and {action.Changes.Count} other setting", action.Summary, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_brief_plan_lists_all_rules_of_a_new_firewall()
-    {
-        var action = DescribeChange(Spec(policies => policies with { HostFirewall = false }), Spec(policies => policies));
-
-        Assert.Equal(("change Talos' firewall", 0), (action.Summary, action.Changes.Count));
-        Assert.Contains("  operators, nodes: 50000-50001/tcp", action.Consequences);
-    }
-
-    [Fact]
     public void A_run_for_one_node_knows_the_addresses_of_the_others()
     {
-        var desired = Desired(Spec(policies => policies)) with { Scope = new HashSet<string> { "w1" } };
-        var open = Desired(Spec(policies => policies with { HostFirewall = false }));
+        var desired = Desired(CreateSpec(policies => policies)) with { Scope = new HashSet<string> { "w1" } };
+        var open = Desired(CreateSpec(policies => policies with { HostFirewall = false }));
 
         var action = Assert.Single(Planner.Plan(desired.WithoutWorkersOutOfScope(), Sample.Converged(open)).Actions);
 
@@ -191,7 +108,7 @@ public sealed class FirewallPlanTests
     public void Somebodys_policy_that_opens_more_than_the_firewall_is_named(string? ports, string source, string? closed)
     {
         var rule = $$"""{"fromCIDR": ["{{source}}"]{{(ports is null ? "" : $$""", "toPorts": [{"ports": {{ports}}}]""")}}}""";
-        var desired = Desired(Spec(policies => policies));
+        var desired = Desired(CreateSpec(policies => policies));
 
         Assert.Equal(
             closed is null
@@ -204,7 +121,7 @@ public sealed class FirewallPlanTests
             Warnings(desired, "validator", rule)
         );
         Assert.Empty(Warnings(desired, "other", rule));
-        Assert.Empty(Warnings(Desired(Spec(policies => policies with { HostFirewall = false })), "validator", rule));
+        Assert.Empty(Warnings(Desired(CreateSpec(policies => policies with { HostFirewall = false })), "validator", rule));
 
         static IEnumerable<string> Warnings(DesiredState desired, string role, string rule)
         {
@@ -231,7 +148,7 @@ public sealed class FirewallPlanTests
               "nodeSelector": {}, "ingress": [{"fromEntities": ["cluster", "world"]}]{{{deny}}} }}
             """
         )!;
-        var desired = Desired(Spec(policies => policies));
+        var desired = Desired(CreateSpec(policies => policies));
         var seen = Sample.Converged(desired);
         seen = seen with { Cluster = seen.Cluster with { OtherPolicies = [Manifest.Read((JsonObject)policy)] } };
 
@@ -244,7 +161,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_run_for_new_nodes_opens_the_firewalls_of_all_others_to_them_and_changes_nothing_else()
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var joining = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1];
         var grown = Desired(spec with { Nodes = [.. spec.Nodes, joining], Talos = new ReleaseVersion(1, 13, 8) });
         grown = grown with { Scope = new HashSet<string> { joining.Name } };
@@ -266,7 +183,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_running_node_that_cannot_join_is_let_in_before_all_other_changes()
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var moved = Desired(
             spec with
             {
@@ -288,7 +205,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_replacement_is_let_in_by_nodes_whose_other_changes_are_left_to_the_next_up()
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var seen = Sample.Converged(Desired(spec));
         var pending = spec with { Network = spec.Network with { OperatorCidrs = ["198.51.100.0/24"] } };
         var successor = spec.Nodes.Single(node => node.Name == "w1") with { Address = "10.0.9.9" };
@@ -304,7 +221,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_rollback_closes_no_firewall_to_nodes_that_have_joined_since()
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var grown = Desired(spec with { Nodes = [.. spec.Nodes, Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1]] });
         var former = new FormerState { Configs = Desired(spec).Configs };
 
@@ -316,8 +233,8 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_firewall_that_would_be_closed_to_an_address_that_only_Kubernetes_knows_is_refused()
     {
-        var desired = Desired(Spec(policies => policies with { Gossip = new PortRange(8000, 8030) }));
-        var open = Sample.Converged(Desired(Spec(policies => policies with { HostFirewall = false })));
+        var desired = Desired(CreateSpec(policies => policies with { Gossip = new PortRange(8000, 8030) }));
+        var open = Sample.Converged(Desired(CreateSpec(policies => policies with { HostFirewall = false })));
 
         var refusal = Assert.Single(Refusals(open, "10.9.0.7"));
 
@@ -352,7 +269,7 @@ public sealed class FirewallPlanTests
     [InlineData(NodeRole.Worker, false, false)]
     public void An_older_spec_closes_no_firewall_to_a_node_that_has_joined_since(NodeRole role, bool isReady, bool isRefused)
     {
-        var older = Spec(policies => policies with { HostFirewall = true });
+        var older = CreateSpec(policies => policies with { HostFirewall = true });
         var joined = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1] with { Name = "joined", Role = role };
         var seen = Register(Desired(older with { Nodes = [.. older.Nodes, joined] }), notReady: isReady ? null : joined.Name);
 
@@ -369,7 +286,7 @@ public sealed class FirewallPlanTests
     [InlineData(NodeRole.Worker)]
     public void An_older_spec_does_not_cut_off_a_successor_that_is_down_without_a_word(NodeRole role)
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var replaced = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1] with { Name = "replaced", Role = role };
         var successor = replaced with { Address = "10.0.0.77" };
         var seen = Register(Desired(spec with { Nodes = [.. spec.Nodes, successor] }), notReady: replaced.Name);
@@ -391,7 +308,7 @@ public sealed class FirewallPlanTests
     [InlineData(false)]
     public void A_typo_in_an_address_closes_no_firewall_whether_or_not_the_run_skips_that_node(bool isSkipped)
     {
-        var spec = Spec(policies => policies with { HostFirewall = true });
+        var spec = CreateSpec(policies => policies with { HostFirewall = true });
         var seen = Register(Desired(spec), notReady: null);
         var silent = new NodeObservation
         {
@@ -418,7 +335,7 @@ public sealed class FirewallPlanTests
     [InlineData("192.168.0.7/24", null, false)]
     public void A_lease_that_a_blank_machine_would_use_is_refused_before_the_firewall_closes(string lease, string? named, bool isRefused)
     {
-        var spec = Spec(policies => policies);
+        var spec = CreateSpec(policies => policies);
         var link = named is null ? null : new InterfaceSpec { Name = named };
         var desired = Desired(spec with { Nodes = [.. spec.Nodes.Select(node => node with { Interface = link })] });
         var blank = Sample.Blank(desired);
@@ -440,7 +357,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void A_node_with_IPv6_has_no_firewall_unless_the_spec_says_so()
     {
-        var spec = Spec(policies => policies);
+        var spec = CreateSpec(policies => policies);
         var six = spec with { Nodes = [.. spec.Nodes.Select(node => node.Name == "w1" ? node with { Address = "2001:db8::1" } : node)] };
         var forced = six with { Policies = six.Policies with { HostFirewall = true } };
 
@@ -457,7 +374,7 @@ public sealed class FirewallPlanTests
     [Fact]
     public void Denied_networks_are_kept_out_from_boot_on_without_the_nodes_in_them()
     {
-        var spec = Spec(policies => policies with { DenyCidrs = ["203.0.113.0/24", "10.0.0.100/30", "2001:db8::/32"] });
+        var spec = CreateSpec(policies => policies with { DenyCidrs = ["203.0.113.0/24", "10.0.0.100/30", "2001:db8::/32"] });
 
         var config = Desired(spec).Configs["w1"].Reveal();
 
@@ -483,48 +400,4 @@ public sealed class FirewallPlanTests
         ));
         return seen with { Cluster = seen.Cluster with { Nodes = [.. nodes] } };
     }
-
-    private static PlannedAction DescribeChange(ClusterSpec before, ClusterSpec after) =>
-        FirewallDescription.DescribeByRules(
-            Planner.Plan(Desired(after), Sample.Converged(Desired(before))).Actions.First(action => action.Target == "w2")
-        );
-
-    private static ClusterSpec Spec(Func<PolicySpec, PolicySpec> change)
-    {
-        var spec = Sample.Desired(controlPlanes: 1, workers: 3).Spec;
-        return spec with
-        {
-            Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
-            Nodes =
-            [
-                .. spec.Nodes.Select(node =>
-                    node.Name == "w3" ? node with { Name = "plain" }
-                    : node.Role == NodeRole.Worker ? node with { Profile = "agave" }
-                    : node
-                ),
-            ],
-            Policies = change(spec.Policies with { Audit = false }),
-        };
-    }
-
-    private static DesiredState Desired(ClusterSpec spec) =>
-        Sample.Desired() with
-        {
-            Spec = spec,
-            Policies = PolicySet.For(spec),
-            Configs = spec.Nodes.ToDictionary(node => node.Name, node => new Sensitive(Render(spec, node))),
-        };
-
-    private static string Render(ClusterSpec spec, NodeSpec node) =>
-        new Rendered(
-            NodeRenderer.Render(
-                new RenderRequest
-                {
-                    Spec = spec,
-                    Node = node,
-                    Secrets = TestSecrets.Bundle,
-                    CiliumValues = [],
-                }
-            )
-        ).Text;
 }

@@ -1,0 +1,53 @@
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.Testing.Clusters;
+using Slipway.Testing.Configs;
+using Slipway.Testing.Credentials;
+
+namespace Slipway.Core.Tests.Engine.Plans;
+
+/// <summary>Builds a cluster with two validator nodes, and renders its real machine configs.</summary>
+internal static class FirewallSpecs
+{
+    public static ClusterSpec CreateSpec(Func<PolicySpec, PolicySpec> change)
+    {
+        var spec = Sample.Desired(controlPlanes: 1, workers: 3).Spec;
+        return spec with
+        {
+            Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
+            Nodes =
+            [
+                .. spec.Nodes.Select(node =>
+                    node.Name == "w3" ? node with { Name = "plain" }
+                    : node.Role == NodeRole.Worker ? node with { Profile = "agave" }
+                    : node
+                ),
+            ],
+            Policies = change(spec.Policies with { Audit = false }),
+        };
+    }
+
+    public static DesiredState Desired(ClusterSpec spec) =>
+        Sample.Desired() with
+        {
+            Spec = spec,
+            Policies = PolicySet.For(spec),
+            Configs = spec.Nodes.ToDictionary(node => node.Name, node => new Sensitive(Render(spec, node))),
+        };
+
+    public static string Render(ClusterSpec spec, NodeSpec node) =>
+        new Rendered(
+            NodeRenderer.Render(
+                new RenderRequest
+                {
+                    Spec = spec,
+                    Node = node,
+                    Secrets = TestSecrets.Bundle,
+                    CiliumValues = [],
+                }
+            )
+        ).Text;
+}
