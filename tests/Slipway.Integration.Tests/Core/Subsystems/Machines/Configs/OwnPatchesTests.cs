@@ -190,6 +190,20 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("machine: {baseRuntimeSpecOverrides: {process: {cwd: /}}}", "CRIBaseRuntimeSpecConfig.overrides")]
+    [InlineData("cluster: {apiServer: {auditPolicy: {rules: [{level: None}]}}}", "KubeAuditPolicyConfig.configuration")]
+    public async Task A_free_form_section_that_Talos_1_14_moved_is_reported_with_its_new_field(string patch, string field)
+    {
+        const string ValidatorNode = "  - {name: w2, address: 192.0.2.22, role: worker, install: {disk: /dev/sda}, profile: agave}";
+        WriteSpec(ValidatorNode, patch, talos: "v1.14.0");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Contains($"this is {field}", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("remove that setting", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("", true)]
     [InlineData("network: {dnsDomain: cluster.local}", false)]
     public async Task A_domain_of_the_base_config_that_only_a_default_replaces_is_reported(string network, bool isReported)
