@@ -151,6 +151,9 @@ public enum Misconfiguration
     /// <summary>The image of an upgrade hangs at every boot, and someone chooses the previous system in the boot menu.</summary>
     NewImageHangs,
 
-    /// <summary>The node's validator has the RPC of Firedancer, which lacks some of Agave's methods.</summary>
+    /// <summary>
+    /// The node's validator has the RPC of Firedancer, which lacks some of Agave's methods. If the spec runs no validator on the node,
+    /// combine this fault with <see cref="ValidatorLeads"/>.
+    /// </summary>
     FiredancerRpc,
 }
