@@ -20,6 +20,8 @@ internal static class EvidenceView
     /// </summary>
     private const int BriefRows = 9;
 
+    private const int MaxReasonsPerNode = 3;
+
     private static readonly string s_indent = new(' ', 9);
 
     public static void Write(IAnsiConsole console, EvidenceReport report)
@@ -75,7 +77,7 @@ internal static class EvidenceView
         WriteProblems(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)], room: int.MaxValue);
     }
 
-    /// <summary>Prints each reason once, because a single unreachable node makes most criteria unknown.</summary>
+    /// <summary>Prints only the first reasons of each node, because a single unreachable node makes most criteria unknown.</summary>
     private static void WriteUnknown(IAnsiConsole console, List<EvidenceLine> unknown)
     {
         if (unknown.Count == 0)
@@ -89,7 +91,11 @@ internal static class EvidenceView
             unknown is [var only] ? only.Asked : $"{unknown.Count} criteria could not be checked (-v lists them)",
             "yellow"
         );
-        Wrap(console, unknown.SelectMany(Explain).Distinct()).ForEach(row => console.WriteLine(row));
+        var reasons = unknown.SelectMany(SelectDecisive).DistinctBy(DescribeWithNodes).ToList();
+        var shown = reasons.GroupBy(proof => Names(proof.Nodes)).SelectMany(group => group.Take(MaxReasonsPerNode)).ToList();
+        var omitted = reasons.Count - shown.Count;
+        string[] more = omitted > 0 ? [$"and {omitted} more: run with -v"] : [];
+        Wrap(console, [.. Explain(shown), .. more]).ForEach(row => console.WriteLine(row));
     }
 
     private static void WriteObstacle(IAnsiConsole console, string obstacle)
@@ -188,15 +194,18 @@ internal static class EvidenceView
     public static string Describe(Proof proof, EvidenceLine line) =>
         proof.Configured && !line.Configured ? $"only configured: {proof.Value}" : proof.Value;
 
-    private static IEnumerable<string> Explain(EvidenceLine line)
-    {
-        var proofs = line.Proofs.Where(proof => proof.Outcome == line.Outcome).ToList();
-        return
+    /// <summary>Selects the evidence that determined the outcome, because results from healthy nodes do not explain a failure.</summary>
+    private static List<Proof> SelectDecisive(EvidenceLine line) => [.. line.Proofs.Where(proof => proof.Outcome == line.Outcome)];
+
+    private static IEnumerable<string> Explain(EvidenceLine line) => Explain(SelectDecisive(line));
+
+    private static IEnumerable<string> Explain(List<Proof> proofs) =>
         [
-            .. proofs.Select(proof => proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: {proof.Value}" : proof.Value),
+            .. proofs.Select(DescribeWithNodes),
             .. proofs.Select(proof => proof.Fix).OfType<string>().Distinct().Select(fix => $"fix: {fix}"),
         ];
-    }
+
+    private static string DescribeWithNodes(Proof proof) => proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: {proof.Value}" : proof.Value;
 
     private static string DescribeIdleFilter(EvidenceReport report) => $"{(report.IsFilterOff ? "off" : "observing")}: no flood is dropped";
 
@@ -253,8 +262,7 @@ internal static class EvidenceView
         };
         console.MarkupInterpolated($"  [{color}]{word}[/] ");
         console.EndLine(Column, line.Asked);
-        // Show only the evidence that determined the outcome, because results from healthy nodes do not explain a failure.
-        foreach (var proof in line.Proofs.Where(proof => proof.Outcome == line.Outcome))
+        foreach (var proof in SelectDecisive(line))
         {
             var nodes = proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: " : "";
             var command = proof.Command is { } asked ? $"  ({asked})" : "";

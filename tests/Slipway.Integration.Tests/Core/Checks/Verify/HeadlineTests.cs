@@ -84,6 +84,26 @@ public sealed class HeadlineTests
     }
 
     [Fact]
+    public void A_node_with_many_reasons_neither_fills_the_terminal_nor_hides_the_reason_of_another_node()
+    {
+        var report = Report(s_well);
+        var lines = report.Lines.Select(line => MakeUnknown(line, "w2", $"no route while checking {line.Id}")).ToList();
+        lines[^1] = MakeUnknown(lines[^1], "w1", "the probe pod did not start");
+
+        var screen = Screens.OnBriefTerminal(console => EvidenceView.Write(console, report with { Lines = lines }));
+
+        Assert.Equal(3, screen.Split('\n').Count(row => row.Contains("w2: no route", StringComparison.Ordinal)));
+        Assert.Contains("w1: the probe pod did not start", screen, StringComparison.Ordinal);
+        Assert.Contains($"and {lines.Count - 4} more", screen, StringComparison.Ordinal);
+
+        static EvidenceLine MakeUnknown(EvidenceLine line, string node, string reason)
+        {
+            var proof = Proof.From(command: null, Finding.Unknown(reason)) with { Nodes = [node] };
+            return line with { Outcome = EvidenceOutcome.Unknown, Proofs = [proof] };
+        }
+    }
+
+    [Fact]
     public void Page_and_JSON_name_what_was_not_measured()
     {
         var report = Report(s_well with { Bench = null, Suite = null });
