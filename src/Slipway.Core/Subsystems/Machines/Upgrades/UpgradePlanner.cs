@@ -184,15 +184,12 @@ public static class UpgradePlanner
         }
 
         changes.AddRange(ExtensionChanges(image, boot));
-        if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
-        {
-            // An installer that Slipway built has these arguments, so a node without them runs another image.
-            changes.AddRange(MissingArguments(image, boot));
-        }
 
-        if (changes.Count > 0)
+        // An installer that Slipway built has these arguments, so a node without them runs another image.
+        List<ConfigChange> arguments = image.IsBuiltHere ? [.. MissingArguments(image, boot)] : [];
+        if (changes.Count > 0 || (arguments.Count > 0 && IsArchiveUnknown(image, node, seen, local)))
         {
-            return changes;
+            return [.. changes, .. arguments];
         }
 
         var otherImage = image switch
@@ -203,14 +200,9 @@ public static class UpgradePlanner
             { IsStock: true } when SwitchedOffFilter.FindBuiltImage(spec, node, seen, local) is { } built => built,
             _ => FindOtherImageByName(image, node, seen, local),
         };
-        if (otherImage is not null)
-        {
-            changes.Add(Change("installer", otherImage, image.Name));
-            // List the missing arguments too, because a built installer's name contains only their checksum.
-            changes.AddRange(image.IsBuiltHere ? MissingArguments(image, boot) : []);
-        }
 
-        return changes;
+        // List the missing arguments too, because a built installer's name contains only their checksum.
+        return otherImage is null ? [] : [Change("installer", otherImage, image.Name), .. arguments];
     }
 
     /// <summary>Lists the differences, reported by the node, that prove it runs another image.</summary>

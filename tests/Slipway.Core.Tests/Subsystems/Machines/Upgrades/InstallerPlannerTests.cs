@@ -132,6 +132,20 @@ public sealed class InstallerPlannerTests
         Assert.Empty(Plan());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_upgrade_that_adds_an_extension_also_lists_the_new_kernel_arguments(bool isPushed)
+    {
+        Record(Image.Name);
+        Spec = Spec with { InstallerImage = isPushed ? $"registry.example/installer:{InstallerTag.Find(Image.Name)}" : null };
+        _boot = new() { Cmdline = "quiet" };
+
+        var upgrade = Plan().First(action => action.Target == "w1");
+
+        Assert.Equal([FilterExtension.Name, "nosmt"], upgrade.Changes.Select(change => change.After));
+    }
+
     [Fact]
     public void An_older_Slipway_calls_the_change_of_the_filter_a_downgrade()
     {
