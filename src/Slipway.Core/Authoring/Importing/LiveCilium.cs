@@ -117,9 +117,7 @@ internal sealed class LiveCilium(JsonObject values)
         var others = cluster.OtherNetworking;
         if (ReplacesTalosNetworking(cluster))
         {
-            output.Note(
-                $"Cilium replaces {OtherNetworking.Describe(others)}. Every node then reboots, and its pods have no network until it has"
-            );
+            output.Note($"Cilium replaces {OtherNetworking.Describe(others)}. Pods have no network until the run has rebooted their node");
         }
         else if (others.Count > 0)
         {
