@@ -217,7 +217,12 @@ public sealed partial class CriteriaTests
     {
         var idle = OnFilter(filter => filter with { Mode = FilterMode.Guard, Counters = [new("Unknown", "WouldDrop", "SourceLimit", 5)] });
 
-        AssertReason("xdp.limits: only during a flood", all => idle(all with { Nodes = [all.Nodes[^1]] }), EvidenceOutcome.NotApplicable);
+        var line = Evaluate("xdp.limits", all => idle(all with { Nodes = [all.Nodes[^1]] }));
+
+        Assert.Equal(EvidenceOutcome.NotApplicable, line.Outcome);
+        var proof = Assert.Single(line.Proofs);
+        Assert.Contains("only during a flood", proof.Value, StringComparison.Ordinal);
+        Assert.Contains($"'slipway verify --provoke-guard {proof.Nodes[0]}'", proof.Value, StringComparison.Ordinal);
     }
 
     [Theory]
