@@ -84,7 +84,9 @@ internal static class FinalConfigCheck
     private static Diagnostic SuggestContract(Diagnostic finding, RenderRequest request)
     {
         var hasNewFormat = request is { BaseConfig: null, Spec.Configs.Contract: null } && request.Spec.Talos.IsAtLeast(1, 14);
-        return finding.IsOldForm && hasNewFormat
+        // The old format has no resource limits of its own, so Slipway writes a profile's limits as a document in either format.
+        var isFixedByOldFormat = finding.IsOldForm && finding.Path != "machine.baseRuntimeSpecOverrides";
+        return isFixedByOldFormat && hasNewFormat
             ? finding with
             {
                 Hint = $"{finding.Hint}, or keep the format of Talos 1.13 with 'configs: {{contract: v1.13}}' in the spec",
