@@ -28,7 +28,8 @@ internal sealed class CiliumValuesCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway cilium values -f cluster.yaml", "print YAML for 'helm install --values', with a comment above each value"),
+        new("slipway cilium values -f cluster.yaml", "print YAML with a comment above each value, and with secrets masked"),
+        new("slipway cilium values -f cluster.yaml --show-secrets", "print complete YAML for 'helm install --values'"),
         new("slipway cilium values -f cluster.yaml -o json", "print the path, value and reason of each setting as JSON"),
     ];
 

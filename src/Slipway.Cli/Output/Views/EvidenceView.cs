@@ -20,7 +20,7 @@ internal static class EvidenceView
     /// </summary>
     private const int BriefRows = 9;
 
-    private const int MaxReasonsPerNode = 3;
+    private const int MaxReasonsPerGroup = 3;
 
     private static readonly string s_indent = new(' ', 9);
 
@@ -77,7 +77,10 @@ internal static class EvidenceView
         WriteProblems(console, [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)], room: int.MaxValue);
     }
 
-    /// <summary>Prints only the first reasons of each node, because a single unreachable node makes most criteria unknown.</summary>
+    /// <summary>
+    /// Groups the reasons by the nodes that they apply to, and prints only the first ones of each group, because a single unreachable node
+    /// makes most criteria unknown.
+    /// </summary>
     private static void WriteUnknown(IAnsiConsole console, List<EvidenceLine> unknown)
     {
         if (unknown.Count == 0)
@@ -92,7 +95,7 @@ internal static class EvidenceView
             "yellow"
         );
         var reasons = unknown.SelectMany(SelectDecisive).DistinctBy(DescribeWithNodes).ToList();
-        var shown = reasons.GroupBy(proof => Names(proof.Nodes)).SelectMany(group => group.Take(MaxReasonsPerNode)).ToList();
+        var shown = reasons.GroupBy(proof => Names(proof.Nodes)).SelectMany(group => group.Take(MaxReasonsPerGroup)).ToList();
         var omitted = reasons.Count - shown.Count;
         string[] more = omitted > 0 ? [$"and {omitted} more: run with -v"] : [];
         Wrap(console, [.. Explain(shown), .. more]).ForEach(row => console.WriteLine(row));

@@ -117,7 +117,7 @@ internal sealed class LiveCilium(JsonObject values)
         var others = cluster.OtherNetworking;
         if (ReplacesTalosNetworking(cluster))
         {
-            output.Note($"Cilium replaces {OtherNetworking.Describe(others)}. Pods have no network until the run has rebooted their node");
+            output.Note($"Cilium replaces {OtherNetworking.Describe(others)}. Every node reboots, and its pods have no network until then");
         }
         else if (others.Count > 0)
         {

@@ -13,8 +13,8 @@ namespace Slipway.Core.Planning;
 public sealed record DesiredState
 {
     /// <summary>
-    /// The whole spec, which defines what belongs to the cluster. It includes nodes that are down or <see cref="LeftOut"/>. To contact,
-    /// change or wait for nodes, use <see cref="ActiveNodes"/>.
+    /// The whole spec, which defines what belongs to the cluster. It includes nodes that are down or <see cref="LeftOut"/>. A run contacts,
+    /// changes and waits for only the nodes that are not left out.
     /// </summary>
     public required ClusterSpec Spec { get; init; }
 

@@ -161,7 +161,8 @@ internal static class ValidatorKeys
                 "memory",
                 Text(s_memory),
                 "Memory limit of the validator. The default is the machine's memory, minus its huge pages and a reserve for the system and "
-                    + "other pods. The reserve is 10% of the machine's memory, and at least 2 GiB.",
+                    + "other pods. The reserve is 10% of the machine's memory, and at least 2 GiB. Slipway keeps the current limit if "
+                    + "this default differs from it by less than 2%.",
                 (validator, memory) => validator with { Memory = memory }
             )
             .Key(

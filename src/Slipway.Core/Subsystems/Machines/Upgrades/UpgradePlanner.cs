@@ -185,9 +185,12 @@ public static class UpgradePlanner
 
         changes.AddRange(ExtensionChanges(image, boot));
 
-        // An installer that Slipway built has these arguments, so a node without them runs another image.
+        // Every upgrade lists the missing arguments, because a built installer's name contains only their checksum.
         List<ConfigChange> arguments = image.IsBuiltHere ? [.. MissingArguments(image, boot)] : [];
-        if (changes.Count > 0 || (arguments.Count > 0 && IsArchiveUnknown(image, node, seen, local)))
+
+        // If no record says which archive the node received, missing arguments prove that it runs another image.
+        var lacksArchive = arguments.Count > 0 && IsArchiveUnknown(image, node, seen, local);
+        if (changes.Count > 0 || lacksArchive)
         {
             return [.. changes, .. arguments];
         }
@@ -200,8 +203,6 @@ public static class UpgradePlanner
             { IsStock: true } when SwitchedOffFilter.FindBuiltImage(spec, node, seen, local) is { } built => built,
             _ => FindOtherImageByName(image, node, seen, local),
         };
-
-        // List the missing arguments too, because a built installer's name contains only their checksum.
         return otherImage is null ? [] : [Change("installer", otherImage, image.Name), .. arguments];
     }
 
