@@ -222,7 +222,7 @@ public sealed partial class CriteriaTests
         Assert.Equal(EvidenceOutcome.NotApplicable, line.Outcome);
         var proof = Assert.Single(line.Proofs);
         Assert.Contains("only during a flood", proof.Value, StringComparison.Ordinal);
-        Assert.Contains($"'slipway verify --provoke-guard {proof.Nodes[0]}'", proof.Value, StringComparison.Ordinal);
+        Assert.Contains("'slipway verify --provoke-guard NODE'", proof.Value, StringComparison.Ordinal);
     }
 
     [Theory]

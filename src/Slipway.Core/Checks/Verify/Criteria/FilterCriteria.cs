@@ -245,7 +245,6 @@ internal static class FilterCriteria
         // Count only rate limit drops. Malformed packets and banned sources are dropped regardless of rate limits.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
-        var test = $"test it with 'slipway verify --provoke-guard {node.Name}'";
         return last.Mode switch
         {
             // Scripts rely on this criterion failing here. The cause and fix are reported only once, under xdp.protection.
@@ -253,10 +252,12 @@ internal static class FilterCriteria
             _ when !last.DecideProtection().DropsFloods => Verdict.NotApplicable($"no rate limit is in force; {Protection} says why"),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),
             _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a rate limit sent to the quarantine CPU"),
+            // The text names no node, so that the nodes of a healthy cluster share one proof.
             FilterMode.Guard => Verdict.NotApplicable(
-                $"the guard drops packets only during a flood, and has not dropped any over a rate limit yet; {test}"
+                "the guard drops packets only during a flood, and has not dropped any over a rate limit yet; "
+                    + "test it with 'slipway verify --provoke-guard NODE'"
             ),
-            _ => Verdict.Skipped($"no source has exceeded a rate limit yet; {test}"),
+            _ => Verdict.Skipped($"no source has exceeded a rate limit yet; test it with 'slipway verify --provoke-guard {node.Name}'"),
         };
     }
 

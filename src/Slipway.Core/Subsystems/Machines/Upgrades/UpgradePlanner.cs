@@ -185,12 +185,12 @@ public static class UpgradePlanner
 
         changes.AddRange(ExtensionChanges(image, boot));
 
-        // Every upgrade lists the missing arguments, because a built installer's name contains only their checksum.
+        // An upgrade to a built installer lists the missing arguments, because its name contains only their checksum.
         List<ConfigChange> arguments = image.IsBuiltHere ? [.. MissingArguments(image, boot)] : [];
 
         // If no record says which archive the node received, missing arguments prove that it runs another image.
-        var lacksArchive = arguments.Count > 0 && IsArchiveUnknown(image, node, seen, local);
-        if (changes.Count > 0 || lacksArchive)
+        var runsOtherImage = arguments.Count > 0 && IsArchiveUnknown(image, node, seen, local);
+        if (changes.Count > 0 || runsOtherImage)
         {
             return [.. changes, .. arguments];
         }

@@ -84,7 +84,7 @@ internal static class FinalConfigCheck
     private static Diagnostic SuggestContract(Diagnostic finding, RenderRequest request)
     {
         var hasNewFormat = request is { BaseConfig: null, Spec.Configs.Contract: null } && request.Spec.Talos.IsAtLeast(1, 14);
-        // The old format has no resource limits of its own, so Slipway writes a profile's limits as a document in either format.
+        // No generated base config has this field, so 85-cri-limits.yaml writes the new document with either contract.
         var isFixedByOldFormat = finding.IsOldForm && finding.Path != "machine.baseRuntimeSpecOverrides";
         return isFixedByOldFormat && hasNewFormat
             ? finding with

@@ -190,9 +190,9 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("machine: {baseRuntimeSpecOverrides: {process: {cwd: /}}}", "CRIBaseRuntimeSpecConfig.overrides")]
-    [InlineData("cluster: {apiServer: {auditPolicy: {rules: [{level: None}]}}}", "KubeAuditPolicyConfig.configuration")]
-    public async Task A_free_form_section_that_Talos_1_14_moved_gets_only_hints_that_work(string patch, string field)
+    [InlineData("machine: {baseRuntimeSpecOverrides: {process: {cwd: /}}}", "CRIBaseRuntimeSpecConfig.overrides", false)]
+    [InlineData("cluster: {apiServer: {auditPolicy: {rules: [{level: None}]}}}", "KubeAuditPolicyConfig.configuration", true)]
+    public async Task A_free_form_section_that_Talos_1_14_moved_gets_only_hints_that_work(string patch, string field, bool contractHelps)
     {
         const string ValidatorNode = "  - {name: w2, address: 192.0.2.22, role: worker, install: {disk: /dev/sda}, profile: agave}";
         WriteSpec(ValidatorNode, patch, talos: "v1.14.0");
@@ -201,9 +201,9 @@ public sealed class OwnPatchesTests : IDisposable
 
         Assert.Contains($"this is {field}", said, StringComparison.Ordinal);
         Assert.DoesNotContain("remove that setting", said, StringComparison.Ordinal);
-        var suggestsContract = said.Contains("contract: v1.13", StringComparison.Ordinal);
+        Assert.Equal(contractHelps, said.Contains("contract: v1.13", StringComparison.Ordinal));
         WriteSpec(ValidatorNode + "\nconfigs: {contract: v1.13}", patch, talos: "v1.14.0");
-        await RunAsync(suggestsContract ? ExitCodes.Ok : ExitCodes.BadInput, "validate");
+        await RunAsync(contractHelps ? ExitCodes.Ok : ExitCodes.BadInput, "validate");
     }
 
     [Theory]
