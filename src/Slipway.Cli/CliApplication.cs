@@ -175,7 +175,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             && !File.Exists(path)
         )
         {
-            output.Warn($"{path} does not exist, so Slipway cannot authenticate to an installed cluster; {MissingSecrets.Step}");
+            output.Warn($"{path} does not exist, so Slipway cannot authenticate to an installed cluster; {MissingSecrets.StepUnlessNew}");
         }
 
         return exitCode;

@@ -71,7 +71,7 @@ internal sealed class AccessFile
             throw new SlipwayException(FailureReason.BadInput, $"file not found: {session.Desired.SecretsPath}")
             {
                 Expected = "the cluster's secrets file",
-                Step = MissingSecrets.Step.Append(". For a new cluster, 'slipway up' creates it on the first run"),
+                Step = MissingSecrets.StepUnlessNew,
             };
         }
     }

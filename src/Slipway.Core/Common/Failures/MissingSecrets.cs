@@ -10,4 +10,7 @@ internal static class MissingSecrets
                 + "'slipway import --talosconfig TALOSCONFIG --dir NEW_DIRECTORY' reads the secrets from a running cluster "
                 + "(see docs/how-to/regain-access.md#recover-a-lost-secrets-file)"
         );
+
+    /// <summary>The same advice, for a command that does not know whether the cluster has been built.</summary>
+    public static NextStep StepUnlessNew { get; } = Step.Append(". For a new cluster, 'slipway up' creates it on the first run");
 }
