@@ -6,7 +6,7 @@
 #
 # HELM is the path of a helm program that .dockerignore lets in; './run' fetches one to .tools/bin/helm, unless the PATH has one to copy there.
 # The base needs glibc, libstdc++, OpenSSL 3, root certificates and time zones, and no .NET.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
+FROM mcr.microsoft.com/dotnet/runtime-deps:11.0
 ARG HELM=.tools/bin/helm
 COPY --chmod=0755 ${HELM} /opt/slipway/tools/helm
 COPY artifacts/release/slipway /opt/slipway

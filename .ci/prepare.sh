@@ -22,7 +22,7 @@ die() {
 
 # macOS has bash 3.2, which must understand everything up to here.
 [[ $(uname -s) == Linux ]] || die "$0 needs Linux, and this is $(uname -s)" \
-  "the simulated machines, the tests and the release's build run in a Linux container or virtual machine with the .NET 10 SDK" \
+  "the simulated machines, the tests and the release's build run in a Linux container or virtual machine with the .NET 11 SDK" \
   "on macOS, slipway itself is meant to manage real machines: dotnet run --project src/Slipway.Cli -- --help"
 
 # lack LINE...: like die, for something that this user or machine does not have. ./test sets lack_file, and skips what needs it.
@@ -47,10 +47,10 @@ sort -CV </dev/null 2>/dev/null || die "BusyBox's programs are not enough" "inst
 [[ "$(PATH="$PATH:/usr/sbin:/sbin" ldconfig -p 2>/dev/null)" == *libicuuc* ]] || export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
 prepare_dotnet() {
-  command -v dotnet >/dev/null || die ".NET SDK 10 is needed and 'dotnet' is not on PATH" \
+  command -v dotnet >/dev/null || die "the .NET 11 SDK is needed, and 'dotnet' is not on PATH" \
     "install it from the .NET download page or your distribution, then run this again"
   (cd "$SLIPWAY_ROOT" && dotnet --version &>/dev/null) ||
-    die ".NET SDK 10.0 is needed; installed are: $(dotnet --list-sdks 2>/dev/null | cut -d ' ' -f 1 | paste -sd ' ' | grep . || echo none)"
+    die "the .NET 11 SDK is needed; installed are: $(dotnet --list-sdks 2>/dev/null | cut -d ' ' -f 1 | paste -sd ' ' | grep . || echo none)"
 
   # The built program looks for the runtime at a few fixed places; tell it when dotnet lives elsewhere.
   local home

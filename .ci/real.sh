@@ -31,7 +31,7 @@ list_lacks() {
   PATH="$PATH:/usr/sbin" is_installed iptables || echo "iptables; on Debian: apt-get install iptables"
   grep -w avx2 /proc/cpuinfo | grep -w sha_ni >/dev/null ||
     echo "CPU: a validator's node needs x86-64 with avx2 and sha_ni; use a computer with AMD Zen, Intel Ice Lake or later"
-  [[ -n ${SLIPWAY:-} ]] || is_installed dotnet || echo "dotnet: put the .NET 10 SDK on root's PATH, or name a built release in SLIPWAY"
+  [[ -n ${SLIPWAY:-} ]] || is_installed dotnet || echo "dotnet: put the .NET 11 SDK on root's PATH, or name a built release in SLIPWAY"
   [[ -z ${SLIPWAY:-} ]] || is_installed "$SLIPWAY" || echo "slipway: there is no $SLIPWAY; unset SLIPWAY to have the release built"
 }
 

@@ -7,11 +7,10 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 
 bash "$root/bpf/build.sh" "$root/artifacts/bpf"
 # MSBuild goes by the times of files, and a library that apt has just installed can be years old.
-rm -rf "$root/src/Slipway.Agent/bin/Release/net10.0/linux-x64/native"
-# Static NativeAOT: needs clang, lld, cmake, libbpf-dev, libelf-dev, libssl-dev and zlib1g-dev.
+rm -rf "$root/src/Slipway.Agent/bin/Release/linux-x64/native"
 dotnet publish "$root/src/Slipway.Agent" -c Release -o "$root/artifacts/agent" -p:RunAnalyzers=false -v q -nologo -m:1
 notices="$root/artifacts/agent/THIRD-PARTY-NOTICES.txt"
-"$root/src/release/notices.sh" "$root"/src/Slipway.Agent/{obj/linked.d,bin/Release/net10.0/linux-x64/xdp-agent.deps.json} >"$notices"
+"$root/src/release/notices.sh" "$root"/src/Slipway.Agent/{obj/linked.d,bin/Release/linux-x64/xdp-agent.deps.json} >"$notices"
 slipway=(dotnet run --project "$root/src/Slipway.Cli" -c Release --)
 [[ -z ${SLIPWAY:-} ]] || slipway=("$SLIPWAY")
 "${slipway[@]}" extension build --agent "$root/artifacts/agent/xdp-agent" --object "$root/artifacts/bpf/solana_xdp.bpf.o" \

@@ -16,4 +16,4 @@ TMPDIR=/dev/shm exec unshare --net --pid --fork --kill-child --mount-proc bash -
   mount -t tmpfs tmpfs "$TMPDIR"
   trap "exit 130" INT TERM HUP
   "$@" &
-  wait $!' bash "$SLIPWAY_ROOT/tests/Slipway.Cluster.Tests/bin/Release/net10.0/Slipway.Cluster.Tests" "$@"
+  wait $!' bash "$SLIPWAY_ROOT/tests/Slipway.Cluster.Tests/bin/Release/Slipway.Cluster.Tests" "$@"

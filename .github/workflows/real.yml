@@ -16,16 +16,16 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.101
       # In a container the checkout belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: src/release/build.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: deb
           path: artifacts/release/*.deb
@@ -41,10 +41,10 @@ jobs:
       matrix:
         cilium: ["1.16", newest]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: deb
       - run: sudo apt-get update && sudo apt-get install -y qemu-system-x86 ovmf ./slipway_*.deb
@@ -52,7 +52,7 @@ jobs:
       - if: always()
         run: sudo chown -R "$USER" .
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: cilium-${{ matrix.cilium }}
           # Not the whole folder, which has the cluster's keys.

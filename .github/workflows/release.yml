@@ -14,7 +14,7 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: The tag names the version of the source
@@ -23,14 +23,14 @@ jobs:
             echo "::error::src/Directory.Build.props does not have the version ${GITHUB_REF_NAME#v}: set it there, and tag that commit"
             exit 1
           }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           # The SDK with which test.yml tests the release.
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.101
       # In a container the checkout belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: src/release/build.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           if-no-files-found: error
@@ -48,7 +48,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Publish the packages with their checksums

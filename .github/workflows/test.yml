@@ -18,10 +18,10 @@ jobs:
     # Longer than the 25 minutes after which the suite names a test that hangs.
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: ./test quick
@@ -42,14 +42,14 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           # This job builds and tests the release with exactly this SDK. The job above takes the newest that global.json allows.
-          dotnet-version: 10.0.401
-      - uses: mamba-org/setup-micromamba@v2
+          dotnet-version: 11.0.101
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # In a container the checkout belongs to another user.

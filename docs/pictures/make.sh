@@ -3,7 +3,7 @@
 # Start ./run once before, which builds Slipway. Needs chromium, curl and util-linux' script.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-PATH="$here/../../src/Slipway.Rehearsal/bin/Release/net10.0:$here/../../.tools/bin:$PATH"
+PATH="$here/../../src/Slipway.Rehearsal/bin/Release:$here/../../.tools/bin:$PATH"
 listen=127.0.0.1:19469
 work="$(mktemp -d)"
 started=()

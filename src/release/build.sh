@@ -20,9 +20,6 @@ folder="$work/slipway"
 rm -rf "$work" artifacts/{probe,build}
 trap 'rm -rf "$work"' EXIT
 
-# Build the filter first, because that is quick and checks the version of clang.
-bash bpf/build.sh artifacts/bpf >&2
-
 # A publish for one runtime cannot use the lock files. This checks its packages against them, except .NET's own compilers and runtime.
 for project in src/Slipway.{Rehearsal,Agent}; do dotnet restore "$project" --locked-mode -v q -nodeReuse:false; done
 
@@ -46,12 +43,12 @@ cp "$folder/slipway-xdp.tar" "$work/tool"
 say "release: the packages ..."
 # The agent's list covers all three native programs, because the other two link a subset of its static libraries.
 linked=src/Slipway.Agent/obj/linked.d
-bundled=src/Slipway.Rehearsal/bin/Release/net10.0/linux-x64/slipway-rehearsal.deps.json
+bundled=src/Slipway.Rehearsal/bin/Release/linux-x64/slipway-rehearsal.deps.json
 src/release/notices.sh "$bundled" "$linked" >"$folder/THIRD-PARTY-NOTICES.txt"
 src/release/notices.sh "$work/tool/slipway-rehearsal.deps.json" "$linked" >"$work/tool/THIRD-PARTY-NOTICES.txt"
 for library in Slipway.{MachineConfig,Core,Talos}; do
   notices="$work/THIRD-PARTY-NOTICES.txt"
-  src/release/notices.sh "src/$library/bin/Release/net10.0/$library.deps.json" >"$notices"
+  src/release/notices.sh "src/$library/bin/Release/$library.deps.json" >"$notices"
   dotnet pack "src/$library" "${quiet[@]}" --no-build -p:ThirdPartyNotices="$notices" -o "$work"
   rm "$notices"
 done

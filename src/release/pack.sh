@@ -8,7 +8,9 @@ release="$PWD"
 umask 022
 work="$(mktemp -d "$release/pack.XXXXXX")"
 trap 'rm -rf "$work"' EXIT
-version="$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$here/../Directory.Build.props")"
+read_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$here/../Directory.Build.props"; }
+version="$(read_property Version)"
+framework="$(read_property TargetFramework)"
 
 complete_folder() (
   cd slipway
@@ -54,7 +56,7 @@ pack_deb() {
 pack_tool() {
   mv tool "$work"
   cp "$here"/{Slipway.nuspec,DotnetToolSettings.xml,README.md} "$work"
-  (cd "$work" && dotnet pack Slipway.nuspec --version "$version" --output "$release" -v q >&2)
+  (cd "$work" && dotnet pack Slipway.nuspec --version "$version" --property "framework=$framework" --output "$release" -v q >&2)
 }
 
 "$here/manual.sh" slipway

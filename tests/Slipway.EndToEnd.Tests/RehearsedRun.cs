@@ -11,10 +11,7 @@ internal sealed class RehearsedRun
     private RehearsedRun(SlipwayProcess process)
     {
         Process = process;
-        var lines = process
-            .Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)
-            .ToList();
+        var lines = process.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)).ToList();
         Events = [.. lines.Where(line => line.GetProperty("kind").GetString() == "Event")];
         Result = lines.Count > 0 ? lines[^1] : default;
     }

@@ -104,6 +104,12 @@ public sealed class ConfigValidatorTests
         "text '9000' is not allowed here; expected a whole number from 0 to 4294967295, without quotes"
     )]
     [InlineData(
+        "machine: {systemDiskEncryption: {state: {keySize: 18446744073709551616}}}",
+        "1.12",
+        "machine.systemDiskEncryption.state.keySize",
+        "expected a whole number from 0 to 18446744073709551615"
+    )]
+    [InlineData(
         "machine: {type: worker}\n---\n{apiVersion: v1alpha1, kind: KubeProxyConfig, enabled: false}",
         "1.14",
         "kind",

@@ -28,7 +28,7 @@ internal sealed class AgentApplication(TextWriter output, TextWriter errors)
         var parsed = Commands().Parse(line, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is ParseErrorAction)
         {
-            await errors.WriteLineAsync($"xdp-agent: {parsed.Errors[0].Message}\nTry: xdp-agent --help");
+            await errors.WriteLineAsync($"xdp-agent: {parsed.Errors[0].Message}\nTry: xdp-agent --help", CancellationToken.None);
             return 2;
         }
 
@@ -46,7 +46,7 @@ internal sealed class AgentApplication(TextWriter output, TextWriter errors)
         }
         catch (Exception failure) when (failure is XdpException or IOException or UnauthorizedAccessException)
         {
-            await errors.WriteLineAsync($"xdp-agent: {failure.Message}");
+            await errors.WriteLineAsync($"xdp-agent: {failure.Message}", CancellationToken.None);
             return 1;
         }
     }

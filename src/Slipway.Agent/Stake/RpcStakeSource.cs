@@ -39,8 +39,8 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
         using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         var join = new StakeJoin(await IdentityAsync(client, cancellationToken), config.MinimumSol);
         var json = PassingOnTo(join);
-        await CallAsync(client, "getVoteAccounts", TypeOf<VoteAccounts>(json), null, cancellationToken);
-        await CallAsync(client, "getClusterNodes", TypeOf<RpcList<ClusterNode>>(json), null, cancellationToken);
+        await CallAsync(client, "getVoteAccounts", json.GetTypeInfo<RpcAnswer<VoteAccounts>>(), null, cancellationToken);
+        await CallAsync(client, "getClusterNodes", json.GetTypeInfo<RpcAnswer<RpcList<ClusterNode>>>(), null, cancellationToken);
         try
         {
             return join.Table(time.GetUtcNow(), config.Source);
@@ -67,9 +67,6 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
                 }
             }),
         };
-
-    private static JsonTypeInfo<RpcAnswer<T>> TypeOf<T>(JsonSerializerOptions json)
-        where T : class => (JsonTypeInfo<RpcAnswer<T>>)json.GetTypeInfo(typeof(RpcAnswer<T>));
 
     /// <summary>Returns the local validator's current identity, which can change while it runs. Returns null for a remote RPC.</summary>
     private async Task<string?> IdentityAsync(HttpClient client, CancellationToken cancellationToken)

@@ -46,7 +46,7 @@ internal static class Json
     public static JsonObject Document<T>(string kind, T payload)
     {
         var document = Begin(kind);
-        var type = Line.TryGetTypeInfo(typeof(T), out var listed) ? listed : Reflected.GetTypeInfo(typeof(T));
+        var type = Line.TryGetTypeInfo<T>(out var listed) ? listed : Reflected.GetTypeInfo<T>();
         var body =
             JsonSerializer.SerializeToNode(payload, type) as JsonObject
             ?? throw new ArgumentException("the payload must serialize to a JSON object", nameof(payload));

@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Slipway.Extension.Oci;
 
@@ -18,12 +17,12 @@ internal static partial class OciJson
         TypeInfoResolver = Generated.Default,
     };
 
-    public static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, TypeInfo<T>());
+    public static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, s_options.GetTypeInfo<T>());
 
     /// <exception cref="JsonException">Not JSON, or not of this shape.</exception>
     public static T Read<T>(ReadOnlySpan<byte> json)
     {
-        var value = JsonSerializer.Deserialize(json, TypeInfo<T>()) ?? throw new JsonException("null");
+        var value = JsonSerializer.Deserialize(json, s_options.GetTypeInfo<T>()) ?? throw new JsonException("null");
         // The serializer does not check for null in lists.
         var hole = value switch
         {
@@ -34,8 +33,6 @@ internal static partial class OciJson
         };
         return hole ? throw new JsonException("a list contains null") : value;
     }
-
-    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)s_options.GetTypeInfo(typeof(T));
 
     [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
     [JsonSerializable(typeof(OciConfig))]

@@ -11,6 +11,7 @@ public sealed record AgentStatus
     /// <summary>The schema version. It is incremented when a field changes its meaning, but not for new fields.</summary>
     public const int CurrentSchema = 1;
 
+    [JsonRequired]
     public int Schema { get; init; } = CurrentSchema;
 
     /// <summary>Version of the agent.</summary>

@@ -1,8 +1,11 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Xdp.Status;
 
 /// <summary>The program's tables, as the agent writes them to <c>/run/slipway/xdp/tables.json</c> on every change.</summary>
 public sealed record AgentTables
 {
+    [JsonRequired]
     public int Schema { get; init; } = AgentStatus.CurrentSchema;
 
     public required DateTimeOffset WrittenAt { get; init; }

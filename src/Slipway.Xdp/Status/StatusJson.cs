@@ -78,11 +78,8 @@ public static partial class StatusJson
         }
     }
 
-    /// <summary>
-    /// Returns the list without null items, or an empty list for null. The serializer returns null for a missing list, and does not check
-    /// list items for null.
-    /// </summary>
-    private static List<T> WithoutNulls<T>(IReadOnlyList<T>? list) => [.. list?.OfType<T>() ?? []];
+    /// <summary>Returns the list without null items, which the serializer does not reject.</summary>
+    private static List<T> WithoutNulls<T>(IReadOnlyList<T> list) => [.. list.OfType<T>()];
 
     /// <summary>Rejects numbers so large that they or their sums could be infinite, because infinity cannot be written as JSON.</summary>
     private sealed class FiniteNumbers : JsonConverter<double>

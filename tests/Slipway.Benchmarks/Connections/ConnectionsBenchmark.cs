@@ -43,13 +43,13 @@ internal static class ConnectionsBenchmark
         var folder = Directory.CreateTempSubdirectory("slipway-connections-");
         try
         {
-            await Console.Error.WriteLineAsync($"configuring {nodes} nodes ...");
+            await Console.Error.WriteLineAsync($"configuring {nodes} nodes ...", cancellationToken);
             await using var standing = Child.Start(StandingNodes.Name, folder.FullName, nodes.ToString(CultureInfo.InvariantCulture));
             await standing.AnswerAsync<int>(cancellationToken);
             var rows = new List<ConnectionsRow>();
             foreach (var identity in (string[])["ecdsa", "ed25519"])
             {
-                await Console.Error.WriteLineAsync($"{identity} ...");
+                await Console.Error.WriteLineAsync($"{identity} ...", cancellationToken);
                 rows.Add(await Child.RunAsync<ConnectionsRow>(cancellationToken, HeldConnections.Name, folder.FullName, identity));
             }
 

@@ -23,7 +23,7 @@ internal static class ScaleBenchmark
                 var rows = new List<ScaleRow>();
                 foreach (var nodes in Figures.ParseSizes(parsed.GetValue(sizes)!))
                 {
-                    await Console.Error.WriteLineAsync($"{nodes} nodes ...");
+                    await Console.Error.WriteLineAsync($"{nodes} nodes ...", cancellationToken);
                     rows.Add(
                         await Child.RunAsync<ScaleRow>(cancellationToken, ScaleRun.Name, nodes.ToString(CultureInfo.InvariantCulture))
                     );

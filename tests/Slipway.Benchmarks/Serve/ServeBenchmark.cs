@@ -42,7 +42,7 @@ internal static class ServeBenchmark
                 );
                 foreach (var nodes in Figures.ParseSizes(parsed.GetValue(sizes)!))
                 {
-                    await Console.Error.WriteLineAsync($"{nodes} nodes, 12 minutes ...");
+                    await Console.Error.WriteLineAsync($"{nodes} nodes, 12 minutes ...", cancellationToken);
                     await using var cluster = new WatchedCluster(Path.GetFullPath(parsed.GetValue(program)!));
                     await cluster.StartAsync(nodes, parsed.GetValue(validators), parsed.GetValue(chart), cancellationToken);
                     table.Add([$"{nodes}", .. await MeasureAsync(cluster, cancellationToken)]);

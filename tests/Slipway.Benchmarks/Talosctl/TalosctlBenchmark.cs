@@ -48,7 +48,7 @@ internal static class TalosctlBenchmark
                         var errand in errands.Where(errand => errand.Name.StartsWith(parsed.GetValue(only)!, StringComparison.Ordinal))
                     )
                     {
-                        await Console.Error.WriteLineAsync($"{errand.Name} ...");
+                        await Console.Error.WriteLineAsync($"{errand.Name} ...", cancellationToken);
                         rows.Add(bench.Compare(errand, parsed.GetValue(rounds)));
                     }
                 }

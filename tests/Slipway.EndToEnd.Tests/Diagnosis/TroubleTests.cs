@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Redaction;
@@ -44,7 +44,7 @@ public sealed class TroubleTests
         await lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
         var flows = await RunAsync(lab, "flows", "-o", "json");
         Assert.True(flows.ExitCode == 0, flows.Error);
-        var row = JsonDocument.Parse(flows.Out).RootElement.GetProperty("wouldDrop")[0];
+        var row = JsonElement.Parse(flows.Out).GetProperty("wouldDrop")[0];
         Assert.Equal(("w1", "8899/TCP"), (row.GetProperty("to").GetString(), row.GetProperty("port").GetString()));
 
         var support = await RunAsync(lab, "support", "--to", "bundle.tar.gz");
@@ -97,7 +97,7 @@ public sealed class TroubleTests
         var asked = await File.ReadAllTextAsync(Path.Combine(lab.Folder, "asked"), Cancel);
         Assert.Contains("port-forward --address 127.0.0.1 service/hubble-ui 12345:80", asked, StringComparison.Ordinal);
         Assert.Null(CheckedCommands.FindRefusal(["kubectl", asked.TrimEnd()]));
-        using var stop = Process.Start("kill", ["-INT", $"{ui.Id}"]);
+        ui.Signal(PosixSignal.SIGINT);
         await ui.WaitForExitAsync(Cancel);
         Assert.Equal(130, ui.ExitCode);
         Assert.Empty(Directory.GetFiles(Path.Combine(lab.Folder, ".slipway", "rehearsal"), "kubeconfig-ui*"));

@@ -35,7 +35,7 @@ public sealed class DoctorTests
 
         Assert.True(well.ExitCode == 0, well.Out + well.Error);
         Assert.True(all.ExitCode == 4, all.Out + all.Error);
-        var report = JsonDocument.Parse(all.Out).RootElement;
+        var report = JsonElement.Parse(all.Out);
         Assert.Equal(
             ("slipway.dev/v1", "DoctorReport", "rehearsal", 1),
             (Text(report, "apiVersion"), Text(report, "kind"), Text(report, "cluster"), report.GetProperty("failed").GetInt32())

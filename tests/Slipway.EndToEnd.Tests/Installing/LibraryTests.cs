@@ -45,14 +45,14 @@ public sealed class LibraryTests(StandingCluster cluster)
         await Release.RunAsync(folder, Build, Release.Folder);
 
         var talosconfig = Path.Combine(Path.GetDirectoryName(cluster.Kubeconfig)!, "talosconfig");
-        Assert.Contains("kubelet Running", await Release.RunAsync(folder, "dotnet Talos/bin/Debug/net10.0/Talos.dll \"$1\"", talosconfig));
+        Assert.Contains("kubelet Running", await Release.RunAsync(folder, "dotnet Talos/bin/Debug/Talos.dll \"$1\"", talosconfig));
         var config = Directory.GetFiles(folder.At("configs"), "*.yaml")[0];
-        var patched = await Release.RunAsync(folder, "dotnet MachineConfig/bin/Debug/net10.0/MachineConfig.dll \"$1\"", config);
+        var patched = await Release.RunAsync(folder, "dotnet MachineConfig/bin/Debug/MachineConfig.dll \"$1\"", config);
         Assert.Contains("vm.swappiness: '7'", patched);
 
         File.Copy(talosconfig, folder.At("talosconfig"));
         File.Copy(config, folder.At("worker.yaml"));
-        var printed = await Release.RunAsync(folder, "for name in Talos MachineConfig; do dotnet $name/bin/Debug/net10.0/$name.dll; done");
+        var printed = await Release.RunAsync(folder, "for name in Talos MachineConfig; do dotnet $name/bin/Debug/$name.dll; done");
         Assert.All([.. ofTalos, .. ofConfigs], text => Assert.Contains(text, printed, StringComparison.Ordinal));
     }
 
@@ -81,7 +81,8 @@ public sealed class LibraryTests(StandingCluster cluster)
         var example = readme.ReadToEnd().Split("```")[1].Split('\n')[1..^1];
         Assert.InRange(example.Length, 1, 10);
 
-        using var docs = archive.GetEntry($"lib/net10.0/Slipway.{library}.xml")!.Open();
+        var framework = $"net{Environment.Version.ToString(2)}";
+        using var docs = archive.GetEntry($"lib/{framework}/Slipway.{library}.xml")!.Open();
         var snippets = XDocument.Load(docs).Descendants("example").Elements("code").Select(code => code.Value).ToList();
         Assert.NotEmpty(snippets);
         var imports = example.Where(line => line.StartsWith("using Slipway", StringComparison.Ordinal)).ToList();
@@ -107,7 +108,8 @@ public sealed class LibraryTests(StandingCluster cluster)
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>{framework}</TargetFramework>
+                <AppendTargetFrameworkToOutputPath>false</AppendTargetFrameworkToOutputPath>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <WarningsAsErrors>nullable</WarningsAsErrors>

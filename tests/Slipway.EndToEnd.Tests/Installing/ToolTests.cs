@@ -15,7 +15,7 @@ public sealed class ToolTests
             """
             export HOME="$PWD" DOTNET_CLI_HOME="$PWD" DOTNET_GENERATE_ASPNET_CERTIFICATE=false DOTNET_SKIP_WORKLOAD_INTEGRITY_CHECK=true
             dotnet tool install --global Slipway --source "$1" >&2
-            cd .dotnet/tools/.store/slipway/*/slipway/*/tools/net10.0/any
+            cd .dotnet/tools/.store/slipway/*/slipway/*/tools/*/any
             for file in slipway-probe slipway-xdp.tar; do cmp "$file" "$1/slipway/$file"; done
             printf %s "$PWD"
             """,

@@ -28,7 +28,7 @@ public sealed class XdpCommandsTests
 
         var status = await XdpAsync(lab, "status", "-o", "json");
         Assert.True(status.ExitCode == 0, status.Out + status.Error);
-        var word = JsonDocument.Parse(status.Out).RootElement.GetProperty("nodes")[0];
+        var word = JsonElement.Parse(status.Out).GetProperty("nodes")[0];
         Assert.Equal(("w1", "observe"), (word.GetProperty("node").GetString(), word.GetProperty("status").GetProperty("mode").GetString()));
         Assert.False(word.GetProperty("status").GetProperty("config").GetProperty("missing").GetBoolean());
 
@@ -51,7 +51,7 @@ public sealed class XdpCommandsTests
 
         var undecided = await XdpAsync(lab, "report", "-o", "json");
         Assert.Equal(1, undecided.ExitCode);
-        Assert.Equal("unknown", JsonDocument.Parse(undecided.Out).RootElement.GetProperty("nodes")[0].GetProperty("decision").GetString());
+        Assert.Equal("unknown", JsonElement.Parse(undecided.Out).GetProperty("nodes")[0].GetProperty("decision").GetString());
 
         var unasked = await XdpAsync(lab, "mode", "enforce");
         Assert.True(unasked.ExitCode == 7, unasked.Error);

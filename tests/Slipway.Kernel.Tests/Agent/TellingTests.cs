@@ -98,7 +98,7 @@ public sealed class TellingTests : IDisposable
         var lines = File.ReadAllLines(log);
         Assert.Equal(status.Audit!.Written, lines.Length);
         Assert.InRange(lines.Length, 1, 100);
-        Assert.All(lines.Select(line => JsonDocument.Parse(line).RootElement), line =>
+        Assert.All(lines.Select(line => JsonElement.Parse(line)), line =>
             Assert.Equal(
                 ("eth0", "banned", GuardedTraffic.Banned, GuardedTraffic.Port),
                 (

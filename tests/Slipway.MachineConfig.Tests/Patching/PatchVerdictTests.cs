@@ -19,7 +19,7 @@ public sealed class PatchVerdictTests
     public void Patches_give_what_that_Talos_gives(string version, int ceiling)
     {
         var tests = File.ReadLines(RecordedFiles.Locate("verdicts", "patches.ndjson"))
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .SelectMany(test =>
                 test.GetProperty("results")
                     .EnumerateArray()

@@ -21,7 +21,7 @@ public sealed class TalosVerdictTests(ITestOutputHelper output)
     public void Slipways_verdict_is_Talos_verdict(string version, int mostMissed)
     {
         var tests = File.ReadLines(RecordedFiles.Locate("verdicts", "configs.ndjson"))
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .Where(test => Has(test, "ok", version) || Has(test, "refused", version))
             .Select(test => new Recorded(Text(test, "case"), Text(test, "config"), Has(test, "ok", version)));
         var (all, refused, missed) = (0, new List<string>(), new List<string>());

@@ -31,7 +31,6 @@ public sealed class GeneratedJsonTests
     public void Fields_have_the_same_names_and_order() =>
         Assert.All(s_contexts.SelectMany(Records), type => Assert.Equal(Names(Reflected(type.Options, type.Type)), Names(type)));
 
-    /// <summary>Generated code sets every init property, to null or zero if the text lacks it. Its initial value is lost then.</summary>
     [Fact]
     public void A_field_that_is_missing_has_the_same_value() =>
         Assert.All(s_contexts.Where(context => context is not (ResultJson or RunJson)).SelectMany(Records).Where(IsRead), type =>

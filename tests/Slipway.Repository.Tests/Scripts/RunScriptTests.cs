@@ -20,7 +20,7 @@ public sealed class RunScriptTests : IAsyncDisposable
             await call.Response.OutputStream.WriteAsync(content);
         });
         _checkout.Variables.Add($"SLIPWAY_DOWNLOAD_MIRROR={_mirror.Address}");
-        _checkout.Write("src/Slipway.Rehearsal/bin/Release/net10.0/slipway", "\"$SLIPWAY_HELM\"");
+        _checkout.Write("src/Slipway.Rehearsal/bin/Release/slipway", "\"$SLIPWAY_HELM\"");
     }
 
     [Theory]

@@ -206,7 +206,7 @@ public sealed class TestScriptTests : IDisposable
 
     public void Dispose() => _checkout.Dispose();
 
-    private static string Runner(string project) => $"tests/{project}/bin/Release/net10.0/{project}";
+    private static string Runner(string project) => $"tests/{project}/bin/Release/{project}";
 
     /// <summary>Writes a runner that has a test for each need. A test passes unless its need is filtered out.</summary>
     private void WriteSuite(string project, params string[] needs)

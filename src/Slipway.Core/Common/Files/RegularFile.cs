@@ -84,12 +84,27 @@ public static partial class RegularFile
         return new FileStream(OpenWithoutWaiting(path, flags), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Opens a file with O_NONBLOCK. .NET's own open blocks forever on a pipe without a writer.</summary>
+    /// <summary>Opens a file, but does not wait for the other end of a pipe, as .NET's own open does.</summary>
     private static SafeFileHandle OpenWithoutWaiting(string path, int flags = 0)
     {
-        const int Linux = 0x800 | 0x80000; // O_NONBLOCK | O_CLOEXEC, the same on x86-64 and arm64
-        const int Mac = 0x4 | 0x1000000;
-        var descriptor = OpenFile(path, flags | (OperatingSystem.IsMacOS() ? Mac : Linux));
+        var handle = OpenHandle(path, flags, isBlocking: false);
+        if (handle.Type is not (FileHandleType.RegularFile or FileHandleType.BlockDevice))
+        {
+            return handle;
+        }
+
+        // .NET ignores the stream's position when it reads from a non-blocking descriptor, so a seek would return the wrong bytes.
+        // The file is opened again, because fcntl is variadic, and .NET cannot call such a function on macOS for arm64.
+        handle.Dispose();
+        return OpenHandle(path, flags, isBlocking: true);
+    }
+
+    private static SafeFileHandle OpenHandle(string path, int flags, bool isBlocking)
+    {
+        // O_NONBLOCK and O_CLOEXEC, the same on x86-64 and arm64
+        var nonBlocking = OperatingSystem.IsMacOS() ? 0x4 : 0x800;
+        var closeOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
+        var descriptor = OpenFile(path, flags | closeOnExec | (isBlocking ? 0 : nonBlocking));
         if (descriptor >= 0)
         {
             return new SafeFileHandle(descriptor, ownsHandle: true);

@@ -130,7 +130,7 @@ public sealed class FileJournal : IJournal, IDisposable
         var isListed = line.Payload is null || StateJson.Default.GetTypeInfo(line.Payload.GetType()) is not null;
         var bytes = JsonSerializer.SerializeToUtf8Bytes(
             line,
-            isListed ? StateJson.Default.JournalLine : s_reflected.GetTypeInfo(typeof(JournalLine))
+            isListed ? StateJson.Default.JournalLine : s_reflected.GetTypeInfo<JournalLine>()
         );
         lock (_gate)
         {

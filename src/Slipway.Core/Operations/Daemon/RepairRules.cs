@@ -118,7 +118,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             { ReleaseDrift: { Edits.Count: > 0 } or { Gap: not null } } => "helm could overwrite manual edits of Cilium's objects",
             _ when ChangesMode && !IsEnforced => "policies would begin to drop packets",
             _ when ChangesMode => "all that policies close would open",
-            _ when PodNetworkChange.Find(observed.Cluster, desired.CiliumValues).Any() => "pods would lose their network",
+            _ when PodNetworkChange.Find(observed.Cluster, desired.CiliumValues).Count > 0 => "pods would lose their network",
             _ => null,
         };
 

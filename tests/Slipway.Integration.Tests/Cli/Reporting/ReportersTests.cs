@@ -51,10 +51,7 @@ public sealed class ReportersTests
             reporter.Report(runEvent);
         }
 
-        var lines = text.ToString()
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)
-            .ToList();
+        var lines = text.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)).ToList();
         Assert.Equal(Recorded.Run.Count, lines.Count);
         Assert.All(lines, line => Assert.Equal("slipway.dev/v1", line.GetProperty("apiVersion").GetString()));
         Assert.All(lines, line => Assert.Equal("Event", line.GetProperty("kind").GetString()));
@@ -79,7 +76,7 @@ public sealed class ReportersTests
 
         var nodes = text.ToString()
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("node").GetString());
+            .Select(line => JsonElement.Parse(line).GetProperty("node").GetString());
         Assert.Equal(200, nodes.Distinct().Count());
     }
 

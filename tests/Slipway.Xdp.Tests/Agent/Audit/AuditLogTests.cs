@@ -22,7 +22,7 @@ public sealed class AuditLogTests : IDisposable
         using var log = Log();
         log.Write("eth0", Sample);
 
-        var line = JsonDocument.Parse(Assert.Single(File.ReadAllLines(File0))).RootElement;
+        var line = JsonElement.Parse(Assert.Single(File.ReadAllLines(File0)));
         Assert.Equal(
             ("source-limit", "gossip", "unknown", "192.0.2.1", 4000, "0102"),
             (
@@ -51,7 +51,7 @@ public sealed class AuditLogTests : IDisposable
 
         var lines = File.ReadAllLines(File0);
         Assert.Equal(4, lines.Length);
-        Assert.Equal(997, JsonDocument.Parse(lines[3]).RootElement.GetProperty("suppressed").GetInt32());
+        Assert.Equal(997, JsonElement.Parse(lines[3]).GetProperty("suppressed").GetInt32());
         Assert.Equal((4L, 997L), (log.Status.Written, log.Status.Suppressed));
     }
 

@@ -19,6 +19,18 @@ public sealed class RegularFileTests : IDisposable
         Assert.Throws<IOException>(() => RegularFile.ReadBytes(path, 13));
     }
 
+    [Fact]
+    public void A_read_after_a_seek_returns_the_bytes_at_that_position()
+    {
+        var path = Path.Combine(_folder.FullName, "a");
+        File.WriteAllBytes(path, [.. new byte[100_000], 7]);
+        using var file = RegularFile.Open(path);
+
+        file.Position = 100_000;
+
+        Assert.Equal(7, file.ReadByte());
+    }
+
     [Theory]
     [InlineData("/dev/zero")]
     [InlineData("/dev/urandom")]
