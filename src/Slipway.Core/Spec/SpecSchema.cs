@@ -68,7 +68,6 @@ public static class SpecSchema
                 ["anyOf"] = new JsonArray(Render(line.Words), new JsonObject { ["type"] = "string" }),
             },
             MappingShape mapping => Mapping(mapping),
-            _ => throw new InvalidOperationException($"no JSON Schema for {shape.GetType().Name}"),
         };
 
     private static JsonObject Text(TextShape shape) =>

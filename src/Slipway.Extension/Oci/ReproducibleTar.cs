@@ -28,7 +28,7 @@ internal static class ReproducibleTar
         foreach (var file in all.Where(file => !file.IsFolder).OrderBy(file => file.Path, StringComparer.Ordinal))
         {
             var entry = Plain(new UstarTarEntry(TarEntryType.RegularFile, file.Path), file.IsExecutable ? Executable : FileMode);
-            using var content = new MemoryStream(file.Content.ToArray(), writable: false);
+            using var content = new ReadOnlyMemoryStream(file.Content);
             entry.DataStream = content;
             writer.WriteEntry(entry);
         }

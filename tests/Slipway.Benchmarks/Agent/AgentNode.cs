@@ -19,13 +19,13 @@ internal sealed class AgentNode : IDisposable
         (_agent, _object) = (agent, bpfObject);
         (AgentBytes, ObjectBytes) = (new FileInfo(agent).Length, new FileInfo(bpfObject).Length);
         Directory.CreateDirectory(Bpffs);
-        Run("mount", "-t", "bpf", "bpf", Bpffs);
-        Run("ip", "netns", "add", _network);
-        Run("ip", "-n", _network, "link", "add", "eth0", "type", "veth", "peer", "name", "far0");
-        Run("ip", "-n", _network, "addr", "add", "10.77.0.1/24", "dev", "eth0");
+        Programs.Run("mount", "-t", "bpf", "bpf", Bpffs);
+        Programs.Run("ip", "netns", "add", _network);
+        Programs.Run("ip", "-n", _network, "link", "add", "eth0", "type", "veth", "peer", "name", "far0");
+        Programs.Run("ip", "-n", _network, "addr", "add", "10.77.0.1/24", "dev", "eth0");
         foreach (var nic in (string[])["lo", "eth0", "far0"])
         {
-            Run("ip", "-n", _network, "link", "set", nic, "up");
+            Programs.Run("ip", "-n", _network, "link", "set", nic, "up");
         }
 
         var answers = Path.Combine(_folder, "answers.json");
@@ -106,14 +106,14 @@ internal sealed class AgentNode : IDisposable
         {
             process.Kill();
             process.WaitForExit();
-            Run("ip", "netns", "exec", _network, _agent, "detach", "--pins", pins);
+            Programs.Run("ip", "netns", "exec", _network, _agent, "detach", "--pins", pins);
         }
     }
 
     public void Dispose()
     {
-        Run("umount", Bpffs);
-        Run("ip", "netns", "del", _network);
+        Programs.Run("umount", Bpffs);
+        Programs.Run("ip", "netns", "del", _network);
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -134,19 +134,5 @@ internal sealed class AgentNode : IDisposable
     {
         var line = File.ReadLines($"/proc/{process.Id}/status").First(line => line.StartsWith(key + ":", StringComparison.Ordinal));
         return long.Parse(line.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024.0;
-    }
-
-    private static void Run(string program, params IEnumerable<string> arguments)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
-        ) ?? throw new InvalidOperationException($"{program} did not start");
-        process.WaitForExit();
-        if (process.ExitCode != 0)
-        {
-            throw new InvalidOperationException(
-                $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {process.StandardError.ReadToEnd()}"
-            );
-        }
     }
 }

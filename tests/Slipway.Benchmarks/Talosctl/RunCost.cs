@@ -26,18 +26,15 @@ internal sealed partial record RunCost(double WallMilliseconds, double CpuMillis
         start.Environment.Clear();
         (start.Environment["HOME"], start.Environment["PATH"]) = (folder, "/usr/bin:/bin");
         var (cpu, started) = (ChildrenCpu(), Stopwatch.GetTimestamp());
-        using var process = Process.Start(start)!;
-        // Standard error gets a few lines at most, which its pipe holds.
-        var (output, error) = (process.StandardOutput.ReadToEnd(), process.StandardError.ReadToEnd());
-        process.WaitForExit();
+        var run = Process.RunAndCaptureText(start);
         var wall = Stopwatch.GetElapsedTime(started);
-        if (process.ExitCode != 0)
+        if (run.ExitStatus.ExitCode != 0)
         {
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} failed: {error}");
+            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} failed: {run.StandardError}");
         }
 
-        var kilobytes = double.Parse(error.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture);
-        return (new RunCost(wall.TotalMilliseconds, ChildrenCpu() - cpu, kilobytes / 1024), output);
+        var kilobytes = double.Parse(run.StandardError.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture);
+        return (new RunCost(wall.TotalMilliseconds, ChildrenCpu() - cpu, kilobytes / 1024), run.StandardOutput);
     }
 
     /// <summary>The medians of the times, and the highest peak.</summary>

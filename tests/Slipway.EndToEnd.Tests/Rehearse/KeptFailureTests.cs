@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Slipway.Testing.Credentials;
 using Slipway.Testing.Simulation.Commands;
 
@@ -31,7 +31,7 @@ public sealed class KeptFailureTests
             }
 
             Assert.Contains(lines, line => line.Contains("error: w1, phase verify", StringComparison.Ordinal));
-            Process.Start("kill", ["-INT", rehearsal.Id.ToString(CultureInfo.InvariantCulture)]).Dispose();
+            rehearsal.Signal(PosixSignal.SIGINT);
             await rehearsal.WaitForExitAsync(patience.Token);
             Assert.Equal(6, rehearsal.ExitCode);
         }

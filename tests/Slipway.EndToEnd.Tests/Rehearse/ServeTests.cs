@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
@@ -64,7 +64,7 @@ public sealed class ServeTests
             await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
             var checks = Checks(await http.GetStringAsync("metrics", Cancel));
-            await SignalAsync("HUP");
+            daemon.Signal(PosixSignal.SIGHUP);
             await http.UntilAsync("metrics", text => Checks(text) > checks);
 
             await lab.WipeAsync(1, Cancel);
@@ -73,18 +73,12 @@ public sealed class ServeTests
         finally
         {
             // SIGTERM lets it write the rest of its log.
-            await SignalAsync("TERM");
+            daemon.Signal(PosixSignal.SIGTERM);
         }
 
         Assert.Contains("cilium-config: data.enable-policy", await log, StringComparison.Ordinal);
         Assert.Contains("nodeLabels", await log, StringComparison.Ordinal);
         Assert.Contains("debug", await log, StringComparison.Ordinal);
-
-        async Task SignalAsync(string signal)
-        {
-            using var kill = Process.Start("kill", [$"-{signal}", $"{daemon.Id}"]);
-            await kill.WaitForExitAsync(CancellationToken.None);
-        }
     }
 
     [Fact]
@@ -118,7 +112,7 @@ public sealed class ServeTests
         }
         finally
         {
-            using var kill = Process.Start("kill", ["-TERM", $"{daemon.Id}"]);
+            daemon.Signal(PosixSignal.SIGTERM);
             await daemon.WaitForExitAsync(CancellationToken.None).WaitAsync(SlipwayProcess.Patience, CancellationToken.None);
         }
 

@@ -7,13 +7,9 @@ internal static class OtherProgram
 {
     public static async Task<string> RunAsync(string name, params string[] arguments)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(name, arguments) { RedirectStandardOutput = true, RedirectStandardError = true }
-        )!;
-        var output = process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var error = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(process.ExitCode == 0, $"{name} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await error}");
-        return await output;
+        var run = await Process.RunAndCaptureTextAsync(name, arguments, TestContext.Current.CancellationToken);
+        var code = run.ExitStatus.ExitCode;
+        Assert.True(code == 0, $"{name} {string.Join(' ', arguments)} ended with {code}: {run.StandardError}");
+        return run.StandardOutput;
     }
 }

@@ -14,14 +14,11 @@ public abstract class FaultInjectionTests
             // With more than 32 processors the thread pool has several queues, whose order depends on time.
             Environment = { ["DOTNET_PROCESSOR_COUNT"] = "2" },
         };
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var error = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
 
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var run = await Process.RunAndCaptureTextAsync(start, TestContext.Current.CancellationToken);
 
-        Assert.True(process.ExitCode == 0, await output + await error);
-        Assert.Contains(expected, await output, StringComparison.Ordinal);
+        Assert.True(run.ExitStatus.ExitCode == 0, run.StandardOutput + run.StandardError);
+        Assert.Contains(expected, run.StandardOutput, StringComparison.Ordinal);
     }
 }
 

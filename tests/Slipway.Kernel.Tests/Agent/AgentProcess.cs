@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using System.Runtime.InteropServices;
 using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Agent;
@@ -36,7 +36,7 @@ internal sealed class AgentProcess : IDisposable
     /// <summary>SIGTERM, as Talos ends a service; its exit code.</summary>
     public int Stop()
     {
-        Programs.Run("kill", "-TERM", _process.Id.ToString(CultureInfo.InvariantCulture));
+        _process.Signal(PosixSignal.SIGTERM);
         return WaitForEnd();
     }
 

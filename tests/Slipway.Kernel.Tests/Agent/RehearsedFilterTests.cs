@@ -118,16 +118,13 @@ public sealed class RehearsedFilterTests
 
     private static async Task<(int Code, string Text)> SlipwayAsync(string folder, params IEnumerable<string> line)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "slipway"), [.. line, "-f", "cluster.yaml"])
-            {
-                WorkingDirectory = folder,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (process.ExitCode, await output + await error);
+        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "slipway"), [.. line, "-f", "cluster.yaml"])
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        var run = await Process.RunAndCaptureTextAsync(start, TestContext.Current.CancellationToken);
+        return (run.ExitStatus.ExitCode, run.StandardOutput + run.StandardError);
     }
 }

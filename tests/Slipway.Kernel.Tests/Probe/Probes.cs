@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Slipway.Core.Probes.Reports;
 using Slipway.Testing.Kernel;
@@ -28,7 +29,7 @@ internal static class Probes
 
         public ServeReport Stop()
         {
-            Programs.Run("kill", "-TERM", $"{_process.Id}");
+            _process.Signal(PosixSignal.SIGTERM);
             var served = Parse(_process.StandardOutput.ReadToEnd()).Served!;
             Assert.True(served.Seconds < 600, "the server ignored SIGTERM");
             return served;

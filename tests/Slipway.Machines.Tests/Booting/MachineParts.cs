@@ -16,12 +16,10 @@ internal static class MachineParts
 
     private static async Task PrepareOnceAsync()
     {
-        using var process = Process.Start(new ProcessStartInfo("bash", [Script, "--prepare"]) { RedirectStandardError = true })!;
-        var errors = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
+        var run = await Process.RunAndCaptureTextAsync("bash", [Script, "--prepare"]);
+        if (run.ExitStatus.ExitCode != 0)
         {
-            throw new InvalidOperationException($"the parts of the virtual machines could not be made ready: {errors}");
+            throw new InvalidOperationException($"the parts of the virtual machines could not be made ready: {run.StandardError}");
         }
     }
 

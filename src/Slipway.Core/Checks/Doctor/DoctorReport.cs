@@ -21,11 +21,7 @@ public sealed record DoctorReport
     /// nodes.
     /// </summary>
     [JsonInclude]
-    internal IReadOnlyList<ClusterFinding> Findings
-    {
-        get => field ?? [];
-        init;
-    }
+    internal IReadOnlyList<ClusterFinding> Findings { get; init; } = [];
 
     public int Passed => Count(CheckOutcome.Pass);
 

@@ -6,7 +6,7 @@ namespace Slipway.Core.Spec.Shapes;
 /// Describes the allowed values at one position in cluster.yaml. The reader, the JSON Schema and the comments of a drafted file all derive
 /// from these shapes, so they cannot disagree.
 /// </summary>
-internal abstract record ValueShape
+internal closed record ValueShape
 {
     /// <summary>The description in messages, with its article, such as "a list".</summary>
     public abstract string Kind { get; }

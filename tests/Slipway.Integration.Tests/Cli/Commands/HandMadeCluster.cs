@@ -147,9 +147,7 @@ internal sealed class HandMadeCluster : IAsyncDisposable
         };
         start.ClearVariables();
         start.Environment["HOME"] = _folder.Path;
-        using var process = Process.Start(start)!;
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(Cancel), process.StandardError.ReadToEndAsync(Cancel));
-        await process.WaitForExitAsync(Cancel);
-        return await output + await error;
+        var run = await Process.RunAndCaptureTextAsync(start, Cancel);
+        return run.StandardOutput + run.StandardError;
     }
 }

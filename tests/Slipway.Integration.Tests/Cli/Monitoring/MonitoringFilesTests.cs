@@ -21,19 +21,10 @@ public sealed partial class MonitoringFilesTests
     [Trait("Needs", "promtool")]
     public async Task Each_alert_fires_for_its_trouble_and_stays_silent_otherwise()
     {
-        using var process = Process.Start(
-            new ProcessStartInfo("promtool", ["test", "rules", Path.Combine(s_prometheus, "rules.test.yaml")])
-            {
-                RedirectStandardError = true,
-                RedirectStandardOutput = true,
-            }
-        )!;
-        var said =
-            await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken)
-            + await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var tests = Path.Combine(s_prometheus, "rules.test.yaml");
+        var run = await Process.RunAndCaptureTextAsync("promtool", ["test", "rules", tests], TestContext.Current.CancellationToken);
 
-        Assert.True(process.ExitCode == 0, said);
+        Assert.True(run.ExitStatus.ExitCode == 0, run.StandardOutput + run.StandardError);
     }
 
     [Fact]

@@ -51,13 +51,8 @@ public sealed class StandInChartTests : IDisposable
     {
         var start = new ProcessStartInfo(StandIn.Program(), arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["HOME"] = _folder.FullName;
-        using var process = Process.Start(start)!;
-        var (output, error) = (
-            process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken),
-            process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken)
-        );
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(process.ExitCode == 0, await error);
-        return await output;
+        var run = await Process.RunAndCaptureTextAsync(start, TestContext.Current.CancellationToken);
+        Assert.True(run.ExitStatus.ExitCode == 0, run.StandardError);
+        return run.StandardOutput;
     }
 }

@@ -15,10 +15,9 @@ internal sealed class Tool(string path, RehearsedCluster cluster)
     public async Task<(int Exit, string Output)> RunAsync(params string[] arguments)
     {
         using var process = Start(arguments);
-        var output = process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var error = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var (output, error) = await process.ReadAllTextAsync(TestContext.Current.CancellationToken);
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (process.ExitCode, await output + await error);
+        return (process.ExitCode, output + error);
     }
 
     /// <summary>Runs to the end and fails the test, with all that the tool said, if it does not succeed.</summary>

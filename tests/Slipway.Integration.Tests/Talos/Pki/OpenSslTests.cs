@@ -63,12 +63,5 @@ public sealed class OpenSslTests : IDisposable
         return path;
     }
 
-    private static int OpenSsl(params string[] arguments)
-    {
-        var start = new ProcessStartInfo("openssl", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Process.Start(start)!;
-        process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode;
-    }
+    private static int OpenSsl(params string[] arguments) => Process.Run("openssl", arguments, silent: true).ExitCode;
 }

@@ -18,11 +18,7 @@ public sealed record FilterStatus
     public int Schema { get; init; }
 
     /// <summary>Version of the agent.</summary>
-    public string Version
-    {
-        get => field ?? "";
-        init;
-    }
+    public string Version { get; init; } = "";
 
     public DateTimeOffset WrittenAt { get; init; }
 

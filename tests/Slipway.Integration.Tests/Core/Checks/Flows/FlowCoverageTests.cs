@@ -243,15 +243,8 @@ public sealed class FlowCoverageTests : IDisposable
                 .Skip(1)
                 .Select(word => word.Replace("/var/run/cilium/hubble", Folder.FullName, StringComparison.Ordinal))
                 .Select(word => word.Replace("/tmp/cilium/config-map", Folder.FullName, StringComparison.Ordinal));
-            using var bash = Process.Start(
-                new ProcessStartInfo("bash", words) { RedirectStandardOutput = true, RedirectStandardError = true }
-            )!;
-            var (output, error) = (
-                bash.StandardOutput.ReadToEndAsync(cancellationToken),
-                bash.StandardError.ReadToEndAsync(cancellationToken)
-            );
-            await bash.WaitForExitAsync(cancellationToken);
-            return new CommandResult(bash.ExitCode, await output, await error);
+            var bash = await Process.RunAndCaptureTextAsync("bash", words, cancellationToken);
+            return new CommandResult(bash.ExitStatus.ExitCode, bash.StandardOutput, bash.StandardError);
         }
     }
 }

@@ -45,11 +45,7 @@ public sealed record ProbeReport
 public sealed record AnswerReport(ProbeOutcome Outcome, double Milliseconds)
 {
     /// <summary>The addresses that a DNS name has.</summary>
-    public IReadOnlyList<string> Addresses
-    {
-        get => field ?? [];
-        init;
-    }
+    public IReadOnlyList<string> Addresses { get; init; } = [];
 
     /// <summary>The response of the network path or DNS server, as text.</summary>
     public string? Detail { get; init; }

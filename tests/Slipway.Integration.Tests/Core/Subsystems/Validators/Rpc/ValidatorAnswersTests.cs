@@ -101,11 +101,7 @@ public sealed class ValidatorAnswersTests
     private static async Task<(int ExitCode, string Output)> RunAsync(int port)
     {
         var command = RpcQuestion.Command(port, 10, new RpcQuestion("getIdentity", "[]"));
-        using var process = Process.Start(
-            new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardOutput = true, RedirectStandardError = true }
-        )!;
-        var output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (process.ExitCode, output);
+        var run = await Process.RunAndCaptureTextAsync(command[0], command.Skip(1), TestContext.Current.CancellationToken);
+        return (run.ExitStatus.ExitCode, run.StandardOutput);
     }
 }

@@ -49,8 +49,8 @@ public sealed class FinalPodTests
     public async Task A_start_script_gives_the_words_that_a_shell_gives(string script)
     {
         var printing = script.Replace("agave-validator", @"printf '%s\n'", StringComparison.Ordinal);
-        using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", printing]) { RedirectStandardOutput = true })!;
-        var expected = await shell.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var shell = await Process.RunAndCaptureTextAsync("sh", ["-c", printing], TestContext.Current.CancellationToken);
+        var expected = shell.StandardOutput;
 
         Assert.Equal(expected.Split('\n')[..^1], ListWritten(Build(Agave + $"arguments: |\n{script}".ReplaceLineEndings("\n  "))));
     }
