@@ -165,7 +165,7 @@ prepare_agent() {
     mkdir -p artifacts
     exec 9>artifacts/lock
     flock 9
-    if is_older artifacts/bpf/solana_xdp.bpf.o bpf; then bash bpf/build.sh artifacts/bpf; fi
+    if is_older artifacts/bpf/solana_xdp.bpf.o bpf .ci/llvm.sh; then bash bpf/build.sh artifacts/bpf; fi
     if is_older artifacts/agent/xdp-agent src/Slipway.Agent src/Slipway.Xdp src/Slipway.MachineConfig/Diagnostics \
       src/Slipway.Core/{Spec/CpuSet,Common/Files/DraftFile}.cs src/Directory.*; then
       say "building the node agent ..."

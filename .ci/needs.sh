@@ -18,7 +18,7 @@ declare -A NEEDS=(
   [csharpier]="prepare_csharpier()"
 
   [chromium]="chromium:chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf:fonts-dejavu-core check_chromium_sandbox()"
-  [clang]="clang:clang"
+  [clang]="clang-$LLVM:clang-$LLVM"
   [curl]="curl:curl"
   [git]="git:git"
   [ip]="ip:iproute2"
@@ -32,9 +32,9 @@ declare -A NEEDS=(
   [umoci]="umoci:umoci"
   [wget]="wget:wget"
 
-  [compilers]="x86-64 clang:clang llvm-strip:llvm ld.lld:lld cmake:cmake dpkg-shlibdeps:dpkg-dev
+  [compilers]="x86-64 clang llvm-strip-$LLVM:llvm-$LLVM ld.lld-$LLVM:lld-$LLVM cmake:cmake dpkg-shlibdeps:dpkg-dev
     /usr/include/bpf/bpf_helpers.h:libbpf-dev /usr/include/libelf.h:libelf-dev /usr/include/zlib.h:zlib1g-dev
-    /usr/include/openssl/ssl.h:libssl-dev /usr/lib/x86_64-linux-gnu/libbpf.a:libbpf-dev check_clang_version()"
+    /usr/include/openssl/ssl.h:libssl-dev /usr/lib/x86_64-linux-gnu/libbpf.a:libbpf-dev"
   [release]="compilers git /usr/share/zoneinfo/UTC:tzdata /etc/ssl/certs/ca-certificates.crt:ca-certificates"
   [filter]="namespaces release procps ip:iproute2 nft:nftables runc:runc"
   [qemu]="namespaces x86-64 prepare_machines()"
@@ -58,12 +58,6 @@ check_namespaces() {
 check_chromium_sandbox() {
   [[ $(id -u) == 0 || -u /usr/lib/chromium/chrome-sandbox ]] || unshare --map-root-user --net true 2>/dev/null ||
     lack "Chromium's sandbox cannot start without user namespaces" "on Debian: apt-get install chromium-sandbox"
-}
-
-check_clang_version() {
-  local version
-  version="$("${CLANG:-$(command -v clang-14 || echo clang)}" -dumpversion)"
-  ((${version%%.*} >= 14)) || lack "clang 14 or later is needed, and this is $version" "install one, and name it in CLANG"
 }
 
 prepare_shellcheck() {

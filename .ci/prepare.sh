@@ -58,6 +58,7 @@ prepare_dotnet() {
   if [[ -z ${DOTNET_ROOT:-} && -d $home/host/fxr ]]; then export DOTNET_ROOT="$home"; fi
 }
 
+. "$SLIPWAY_ROOT/.ci/llvm.sh"
 . "$SLIPWAY_ROOT/.ci/fetch.sh"
 . "$SLIPWAY_ROOT/.ci/tools.sh"
 . "$SLIPWAY_ROOT/.ci/needs.sh"

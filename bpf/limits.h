@@ -232,7 +232,7 @@ static __always_inline __u16 *credit_slot(__u32 key)
 {
 	struct slw_credits *credits = bpf_map_lookup_elem(&slw_credits, &(__u32){0});
 
-	return likely(credits) ? &credits->slot[key % SLW_CREDITS] : NULL;
+	return likely(credits) ? &credits->slot[key % SLW_CREDITS] : nullptr;
 }
 
 /*
@@ -265,12 +265,12 @@ static __always_inline __u32 part_of(__u32 meta)
 	return meta >> SLW_META_PART_SHIFT & SLW_META_PART_MASK;
 }
 
-/* Returns a peer's reserve bucket, or NULL. It is indexed by peer number instead of a hash, so no other address can drain it. */
+/* Returns a peer's reserve bucket, or nullptr. It is indexed by peer number instead of a hash, so no other address can drain it. */
 static __always_inline __u64 *reserve_of(__u32 meta, __u32 role)
 {
 	__u32 index = role * SLW_RESERVE_NUMBERS + (meta >> SLW_META_NUMBER_SHIFT) % SLW_RESERVE_NUMBERS;
 
-	return part_of(meta) ? bpf_map_lookup_elem(&slw_reserves, &index) : NULL;
+	return part_of(meta) ? bpf_map_lookup_elem(&slw_reserves, &index) : nullptr;
 }
 
 static __always_inline bool try_reserve(const struct slw_limit *limit, __u32 meta, __u32 role, __u64 cost)
@@ -327,7 +327,7 @@ static __always_inline __u64 cap_of(const struct slw_role_limits *limits, __u64 
 OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 port, __u32 meta, __u32 packets)
 {
 	__u64 group = unpack_meta(meta).class, cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
-	__u64 cap, all, spare = 0, debt = 0, *bucket = NULL;
+	__u64 cap, all, spare = 0, debt = 0, *bucket = nullptr;
 	const struct slw_role_limits *limits;
 	__u32 tick = 0;
 

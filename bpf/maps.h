@@ -3,15 +3,13 @@
 #ifndef SLIPWAY_MAPS_H
 #define SLIPWAY_MAPS_H
 
-#include <stdbool.h>
-
 #include <linux/bpf.h>
 #include <bpf/bpf_helpers.h>
 
 #include "solana_xdp.h"
 
 /* Reads a word exactly once. The loader changes these words while packets pass, so a second load could differ. */
-#define READ(word) (*(const volatile __typeof__(word) *)&(word))
+#define READ(word) (*(const volatile typeof(word) *)&(word))
 
 /*
  * Marks a rare path, which would take registers from the common path if it were inlined. The verifier also checks a non-static
@@ -23,7 +21,7 @@
  * Declares a stack copy of a value that is needed again after a map lookup. Only four registers survive a call. The compiler would
  * keep any further value on the stack for its whole lifetime, which makes each use before the call a load too.
  */
-#define SPILL(name, value) __typeof__(value) volatile name = (value)
+#define SPILL(name, value) typeof(value) volatile name = (value)
 
 #define likely(x)   __builtin_expect(!!(x), 1)
 #define unlikely(x) __builtin_expect(!!(x), 0)

@@ -356,10 +356,10 @@ struct slw_totals {
 /* --- What the loader mirrors ------------------------------------------------------------------------------------- */
 
 #ifdef __bpf__
-#define SLW_AT(type, member, offset) _Static_assert(__builtin_offsetof(type, member) == (offset), #type "." #member)
-#define SLW_SIZE(type, size)	     _Static_assert(sizeof(type) == (size), #type)
+#define SLW_AT(type, member, offset) static_assert(__builtin_offsetof(type, member) == (offset), #type "." #member)
+#define SLW_SIZE(type, size)	     static_assert(sizeof(type) == (size), #type)
 
-_Static_assert(SLW_CELLS_OF_REASON <= 64, "slw_config.spared has a bit for each SLW_ENTRY");
+static_assert(SLW_CELLS_OF_REASON <= 64, "slw_config.spared has a bit for each SLW_ENTRY");
 SLW_AT(struct slw_config, mode, 8);
 SLW_AT(struct slw_config, active, 16);
 SLW_AT(struct slw_config, peers, 24);

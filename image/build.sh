@@ -4,6 +4,7 @@
 # SLIPWAY names a slipway that is built already.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+. "$root/.ci/llvm.sh"
 
 bash "$root/bpf/build.sh" "$root/artifacts/bpf"
 # MSBuild goes by the times of files, and a library that apt has just installed can be years old.

@@ -65,7 +65,7 @@ internal sealed class PriorityBenchmark(string agentPath, string objectPath, Flo
         var work = Directory.CreateTempSubdirectory("slipway-priority-");
         try
         {
-            var senders = Tool.CompileBpf("Priority/priority.bpf.c", work.FullName);
+            var senders = Tool.CompileBpf("tests/Slipway.Benchmarks/Priority/priority.bpf.c", work.FullName);
             foreach (var flood in floods)
             {
                 var table = flood.IsNone ? MeasureWithoutFlood(senders, flood, protections) : MeasureFlood(senders, flood, protections);

@@ -14,7 +14,7 @@ internal sealed class Contenders : IDisposable
 
     public Contenders(string workFolder)
     {
-        _object = Tool.CompileBpf("Xdp/contenders.bpf.c", workFolder);
+        _object = Tool.CompileBpf("tests/Slipway.Benchmarks/Xdp/contenders.bpf.c", workFolder);
         _own = Keep(new BpfObject(_object));
         Drop = Keep(_own.Program("drop"));
         Pass = Keep(_own.Program("pass"));

@@ -81,22 +81,5 @@ internal sealed class FilterUnderTest : IDisposable
     public void Dispose() => _filter.Dispose();
 
     /// <returns>The object's file.</returns>
-    public static string Build(string workFolder)
-    {
-        Tool.Run(Path.Combine(Root(), "bpf", "build.sh"), "clang llvm libbpf-dev", [workFolder]);
-        return Path.Combine(workFolder, "solana_xdp.bpf.o");
-    }
-
-    private static string Root()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Bootstrap.sln")))
-            {
-                return folder.FullName;
-            }
-        }
-
-        throw new InvalidOperationException("the filter's source is not where this program was built from");
-    }
+    public static string Build(string workFolder) => Tool.CompileBpf("bpf/solana_xdp.bpf.c", workFolder);
 }

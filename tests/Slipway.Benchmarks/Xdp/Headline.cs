@@ -5,7 +5,7 @@ namespace Slipway.Benchmarks.Xdp;
 /// <summary>3,000 stakeholders in turn. Each load of the filter draws another hash, so the figure is the median of five loads.</summary>
 internal static class Headline
 {
-    private const int Loads = 5;
+    public const int Loads = 5;
 
     /// <param name="scattered">The stakeholders' addresses are spread like random ones; otherwise they follow each other.</param>
     public static IReadOnlyList<XdpRow> Measure(Contenders contenders, string filterObject, bool scattered)

@@ -13,9 +13,7 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
             new("a hundred instructions", contenders.Hundred, Packets.FromStakeholder),
             new("xdp-filter, all features", all, Packets.FromStakeholder),
             new("xdp-filter, UDP only", udp, Packets.FromStakeholder),
-            .. LinearCases(filter),
-            .. SplitCases("nothing linear", linear: 0),
-            .. SplitCases("42 bytes linear", linear: 42),
+            .. FilterCases(filter),
         ];
         var forged = new List<TimedCase>
         {
@@ -27,11 +25,22 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
         return [.. Rows(cases, found, 0, 3), .. Rows(forged, found[^forged.Count..], 0, 1)];
     }
 
-    /// <summary>Times linear frames in this build and another by turns. The ratio is of their whole times.</summary>
-    public IReadOnlyList<XdpRow> Compare(FilterUnderTest other)
+    /// <summary>
+    /// Times two builds of the filter by turns. The ratio is of their whole times. Two loads of one build can differ by more than two
+    /// builds do, so each row is the median of several loads.
+    /// </summary>
+    public static IReadOnlyList<XdpRow> Compare(Contenders contenders, string ourObject, string otherObject)
     {
         var bare = Stopwatches.Run([new("", contenders.Drop, Packets.FromStakeholder)])[0];
-        return [.. LinearCases(filter).Zip(LinearCases(other), Row)];
+        var rows = Enumerable.Range(0, Headline.Loads).SelectMany(_ => LoadAndCompare());
+        return [.. rows.GroupBy(row => row.Name, (_, loads) => loads.OrderBy(row => row.Ratio).ElementAt(Headline.Loads / 2))];
+
+        List<XdpRow> LoadAndCompare()
+        {
+            using var ours = new FilterUnderTest(ourObject, Headline.Stakeholders(scattered: false));
+            using var other = new FilterUnderTest(otherObject, Headline.Stakeholders(scattered: false));
+            return [.. FilterCases(ours).Zip(FilterCases(other), Row)];
+        }
 
         XdpRow Row(TimedCase ours, TimedCase theirs)
         {
@@ -40,7 +49,7 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
         }
     }
 
-    private static TimedCase[] LinearCases(FilterUnderTest build) =>
+    private static TimedCase[] FilterCases(FilterUnderTest build) =>
         [
             new("ours: one stakeholder's gossip, with caps", build.Frags, Packets.FromStakeholder),
             new("ours: the same, without frags", build.Plain, Packets.FromStakeholder),
@@ -56,15 +65,17 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
             new("ours: stranger's shred within limits", build.Frags, Packets.Shred),
             new("ours: RPC SYN over its limit, dropped", build.Frags, Packets.Syn),
             new("ours: IPv6 stranger over its limit, dropped", build.Frags, Packets.Ipv6),
+            .. SplitCases(build, "nothing linear", linear: 0),
+            .. SplitCases(build, "42 bytes linear", linear: 42),
         ];
 
     /// <summary>At MTU 9000, mlx5 leaves nothing in the linear part, and bnxt_en the headers.</summary>
-    private TimedCase[] SplitCases(string layout, int linear) =>
+    private static TimedCase[] SplitCases(FilterUnderTest build, string layout, int linear) =>
         [
-            new($"ours, {layout}: one stakeholder's gossip", filter.Frags, Packets.FromStakeholder, linear),
-            new($"ours, {layout}: stranger over its limit", filter.Frags, Packets.FromStranger, linear),
-            new($"ours, {layout}: stranger's shred", filter.Frags, Packets.Shred, linear),
-            new($"ours, {layout}: RPC SYN over its limit", filter.Frags, Packets.Syn, linear),
+            new($"ours, {layout}: one stakeholder's gossip", build.Frags, Packets.FromStakeholder, linear),
+            new($"ours, {layout}: stranger over its limit", build.Frags, Packets.FromStranger, linear),
+            new($"ours, {layout}: stranger's shred", build.Frags, Packets.Shred, linear),
+            new($"ours, {layout}: RPC SYN over its limit", build.Frags, Packets.Syn, linear),
         ];
 
     private static IEnumerable<XdpRow> Rows(List<TimedCase> cases, double[] found, int bare, int other) =>

@@ -25,7 +25,7 @@ internal static class Stopwatches
     /// </summary>
     public static (double Nanoseconds, double Ratio) Compare(TimedCase first, TimedCase second)
     {
-        var found = Time([first, second], 3 * Rounds, Repeat / 10);
+        var found = Time([first, second], Rounds, Repeat / 10);
         var ratios = found[0].Zip(found[1], (one, other) => one / other).Order().ToList();
         return (FasterHalf(found[0]), ratios[ratios.Count / 2]);
     }

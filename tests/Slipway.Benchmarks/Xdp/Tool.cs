@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Runtime.InteropServices;
 using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Xdp;
@@ -18,18 +17,12 @@ internal static class Tool
             return network.Run(program, arguments);
         });
 
-    /// <summary>Compiles a source that lies beside this program, and returns the object's file.</summary>
-    public static string CompileBpf(string name, string workFolder)
+    /// <summary>Compiles a BPF program with the filter's compiler and options, and returns the object's file.</summary>
+    /// <param name="source">The path of the source file, relative to the repository.</param>
+    public static string CompileBpf(string source, string workFolder)
     {
-        var source = Path.Combine(AppContext.BaseDirectory, name);
-        var file = Path.Combine(workFolder, $"{Path.GetFileNameWithoutExtension(name)}.o");
-        var headers = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "aarch64" : "x86_64";
-        Run(
-            "clang",
-            "clang",
-            ["-target", "bpf", "-mcpu=v3", "-O2", "-g", "-idirafter", $"/usr/include/{headers}-linux-gnu", "-c", source, "-o", file]
-        );
-        return file;
+        Programs.Run(Path.Combine(SourceTree.Root, "bpf", "build.sh"), workFolder, Path.Combine(SourceTree.Root, source));
+        return Path.Combine(workFolder, $"{Path.GetFileNameWithoutExtension(source)}.o");
     }
 
     private static T Explained<T>(string program, string package, Func<T> run)

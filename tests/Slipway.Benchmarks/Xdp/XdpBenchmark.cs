@@ -10,7 +10,7 @@ internal static class XdpBenchmark
     public static Command Command()
     {
         var format = Figures.Format();
-        var against = new Option<string>("--against") { Description = "another solana_xdp.bpf.o, to compare linear frames with" };
+        var against = new Option<string>("--against") { Description = "another solana_xdp.bpf.o, to compare with" };
         var harden = new Option<string>("--harden")
         {
             Description = "the value of net.core.bpf_jit_harden during the run; Talos sets 2",
@@ -51,14 +51,13 @@ internal static class XdpBenchmark
             .. Headline.MeasureSplit(contenders, built),
             .. new InProgram(contenders, filter).Measure(),
         ];
-        using var other = against is null ? null : new FilterUnderTest(against, Headline.Stakeholders(scattered: false));
-        var compared = other is null ? [] : new InProgram(contenders, filter).Compare(other);
+        var compared = against is null ? [] : InProgram.Compare(contenders, built, against);
         if (!asJson)
         {
             // At once, because the rest needs more tools and may fail.
             Console.Out.WriteLine($"{Machine.This()}, bpf_jit_harden={JitHardening.Level}");
             Write("program alone", "/ xdp-filter", inProgram);
-            if (other is not null)
+            if (against is not null)
             {
                 Console.Out.WriteLine();
                 Write("beside another build", "/ other", compared);

@@ -22,7 +22,7 @@ internal sealed record GuestArrivals(string Name, IReadOnlyList<Arrival> Arrival
     public static void WriteFiles(string folder)
     {
         var source = Path.Combine(MachineParts.Root, "tests/Slipway.Machines.Tests/Nics/test-run.c");
-        Programs.Run("clang", "-static", "-s", "-Wall", "-Werror", "-o", Path.Combine(folder, "test-run"), source);
+        Programs.Run("clang", "-std=gnu23", "-static", "-s", "-Wall", "-Werror", "-o", Path.Combine(folder, "test-run"), source);
         Mixed.Write(folder);
         Shrinking.Write(folder);
     }

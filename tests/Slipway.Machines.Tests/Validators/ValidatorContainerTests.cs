@@ -102,6 +102,7 @@ public sealed class ValidatorContainerTests(TunedMachine tuned)
         {
             Programs.Run(
                 "clang",
+                "-std=gnu23",
                 "-static",
                 "-nostdlib",
                 "-ffreestanding",

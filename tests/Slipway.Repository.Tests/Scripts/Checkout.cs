@@ -22,6 +22,8 @@ internal sealed class Checkout : IDisposable
         }
 
         Array.ForEach(Basics.Split(' '), Install);
+        // The real script would add this machine's compilers to the PATH.
+        Write(".ci/llvm.sh", "LLVM=0");
         Write("path/id", "echo 1000");
         Write("path/dotnet", "[ $1 != msbuild ]");
         SetSystem("Linux", "x86_64");

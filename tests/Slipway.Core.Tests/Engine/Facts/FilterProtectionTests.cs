@@ -161,7 +161,9 @@ public sealed class FilterProtectionTests
     [Fact]
     public void The_plan_suggests_a_pending_upgrade_before_a_mode_that_needs_it()
     {
-        var warnings = FilterWarnings.Find(Desired("mode: observe, version: 0.7.0"), Observe("0.6.0", "mode: observe"));
+        var desired = Desired($"mode: observe, version: {FilterExtension.Version}");
+
+        var warnings = FilterWarnings.Find(desired, Observe("0.6.0", "mode: observe"));
 
         Assert.EndsWith("run 'slipway up' and 'slipway xdp mode guard'", Assert.Single(warnings), StringComparison.Ordinal);
     }
@@ -169,7 +171,9 @@ public sealed class FilterProtectionTests
     [Fact]
     public void A_run_that_upgrades_nothing_promises_no_drops_of_an_old_agent()
     {
-        var warnings = FilterWarnings.FindWithoutUpgrade(Desired("mode: guard, version: 0.7.0"), Observe("0.6.0", "mode: observe"));
+        var desired = Desired($"mode: guard, version: {FilterExtension.Version}");
+
+        var warnings = FilterWarnings.FindWithoutUpgrade(desired, Observe("0.6.0", "mode: observe"));
 
         Assert.Matches("only observes: .* run 'slipway up'$", Assert.Single(warnings));
     }
