@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Slipway.Testing.Credentials;
 using Slipway.Testing.Simulation.Commands;

@@ -84,7 +84,7 @@ public static partial class RegularFile
         return new FileStream(OpenWithoutWaiting(path, flags), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Opens a file, but does not wait for the other end of a pipe, as .NET's own open does.</summary>
+    /// <summary>Opens a file without waiting for the other end of a pipe. .NET's own open blocks forever on such a pipe.</summary>
     private static SafeFileHandle OpenWithoutWaiting(string path, int flags = 0)
     {
         var handle = OpenHandle(path, flags, isBlocking: false);
