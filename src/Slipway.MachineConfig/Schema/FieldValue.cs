@@ -86,11 +86,7 @@ internal static partial class FieldValue
 
     public static bool IsPrefix(string text) => Cidr.TryParse(text, out _);
 
-    public static bool IsBase64(string text)
-    {
-        var compact = text.Replace("\n", "", StringComparison.Ordinal).Replace("\r", "", StringComparison.Ordinal);
-        return compact.AsSpan().IndexOfAny(' ', '\t') < 0 && Convert.TryFromBase64String(compact, new byte[compact.Length], out _);
-    }
+    public static bool IsBase64(string text) => !text.AsSpan().ContainsAny(' ', '\t') && Base64Text.ToBytes(text) is not null;
 
     private static string Positive(string text, ReleaseLine talos) => text.StartsWith('-') && talos >= s_negativeSizes ? text[1..] : text;
 

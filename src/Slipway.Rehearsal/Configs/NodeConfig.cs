@@ -4,6 +4,7 @@ using System.Text;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Schema;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Security;
@@ -303,11 +304,5 @@ internal sealed class NodeConfig
         return node.TextAt("cert") is { } certificate ? new PemPair(certificate, key) : null;
     }
 
-    private static string? FromBase64(string? text)
-    {
-        var buffer = new byte[text?.Length ?? 0];
-        return !string.IsNullOrEmpty(text) && Convert.TryFromBase64String(text, buffer, out var length)
-            ? Encoding.UTF8.GetString(buffer, 0, length)
-            : null;
-    }
+    private static string? FromBase64(string? text) => string.IsNullOrEmpty(text) ? null : Base64Text.Decode(text);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
+using Slipway.MachineConfig.Formats;
 using Slipway.Rehearsal.Configs;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
@@ -106,7 +107,8 @@ internal static class SpecEncoding
 
     private static byte[] Text(int number, YamlNode value) => ProtoFields.Text(number, value.TextAt() ?? "");
 
-    private static byte[] Base64(int number, YamlNode value) => ProtoFields.Bytes(number, Convert.FromBase64String(value.TextAt() ?? ""));
+    private static byte[] Base64(int number, YamlNode value) =>
+        ProtoFields.Bytes(number, Base64Text.ToBytes(value.TextAt() ?? "") ?? throw new FormatException($"field {number} is not base64"));
 
     private static byte[] Flag(int number, YamlNode value) => ProtoFields.Number(number, value.FlagAt() ? 1 : 0);
 

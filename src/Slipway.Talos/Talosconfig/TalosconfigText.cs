@@ -1,7 +1,7 @@
-using System.Text;
 using Slipway.Core.Secrets;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
@@ -153,17 +153,9 @@ public static class TalosconfigText
                 return null;
             }
 
-            try
+            if (Base64Text.Decode(base64) is { } pem && pem.Contains("-----BEGIN ", StringComparison.Ordinal))
             {
-                var pem = Encoding.UTF8.GetString(Convert.FromBase64String(base64));
-                if (pem.Contains("-----BEGIN ", StringComparison.Ordinal))
-                {
-                    return pem;
-                }
-            }
-            catch (FormatException)
-            {
-                // Invalid base64 is reported below, with the same error as content that is not PEM.
+                return pem;
             }
 
             Bad(Child(mapping, key)!, $"{path}.{key}", "not base64 of PEM text", "the value written by talosctl");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Slipway.Cli.Input;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -53,7 +54,7 @@ internal sealed class TrustedFingerprints
 
     public static void ThrowIfMalformed(string option, string fingerprint)
     {
-        if (!Convert.TryFromBase64String(fingerprint, new byte[64], out var length) || length != 32)
+        if (Base64Text.ToBytes(fingerprint)?.Length != 32)
         {
             throw TextFiles.Bad(
                 option,

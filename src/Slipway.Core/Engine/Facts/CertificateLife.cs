@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Observing;
 
@@ -42,11 +42,6 @@ public sealed record CertificateLife(string Name, DateTimeOffset RenewFrom, Date
     }
 
     /// <inheritdoc cref="FromPem"/>
-    internal static CertificateLife? FromBase64(string name, string? text, DateTimeOffset now)
-    {
-        var pem = new byte[text?.Length ?? 0];
-        return Convert.TryFromBase64String(text ?? "", pem, out var length)
-            ? FromPem(name, Encoding.UTF8.GetString(pem, 0, length), now)
-            : null;
-    }
+    internal static CertificateLife? FromBase64(string name, string? text, DateTimeOffset now) =>
+        Base64Text.Decode(text ?? "") is { } pem ? FromPem(name, pem, now) : null;
 }

@@ -225,7 +225,7 @@ internal static class MiscFormats
             "DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c="
         )
         {
-            Accepts = text => Convert.TryFromBase64String(text, new byte[33], out var length) && length == 32,
+            Accepts = text => Base64Text.ToBytes(text)?.Length == 32,
             Hint = text =>
                 text.Length == 64 && text.All(char.IsAsciiHexDigit)
                     ? $"this is hexadecimal; in base64 it is {Convert.ToBase64String(Convert.FromHexString(text))}"

@@ -43,6 +43,13 @@ public sealed class SecretsYamlTests
     }
 
     [Fact]
+    public void A_secret_of_43_random_characters_is_read_unchanged()
+    {
+        var bundle = TestSecrets.Bundle with { SecretboxEncryptionSecret = new Sensitive(new string('b', 43) + "=") };
+        Assert.Equal(bundle, SecretsYaml.Read("secrets.yaml", SecretsYaml.Write(bundle)).Bundle);
+    }
+
+    [Fact]
     [Trait("Needs", "vectors")]
     public void Talos_own_file_is_read_once_its_placeholders_hold_something()
     {
