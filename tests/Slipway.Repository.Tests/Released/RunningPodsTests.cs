@@ -27,6 +27,8 @@ public sealed class RunningPodsTests
     [InlineData(7, true)]
     [InlineData(8, false)]
     [InlineData(8, true)]
+    [InlineData(9, false)]
+    [InlineData(9, true)]
     public void A_released_pod_runs_on_while_its_StatefulSet_gets_the_new_scripts(int format, bool wasTakenOver)
     {
         var released = Released(format);

@@ -20,7 +20,7 @@ namespace Slipway.Repository.Tests.Released;
 
 /// <summary>
 /// Opens the files that each released format wrote. They come from a rehearsal of that commit: day 0, then a new installer and other
-/// values. Formats 2 and 3 also reprovisioned w1, and formats 4 to 8 upgraded a validator with a spare.
+/// values. Formats 2 and 3 also reprovisioned w1, and formats 4 to 9 upgraded a validator with a spare.
 /// Journals keep all effects and one event of each kind. Secrets are placeholders.
 /// </summary>
 public sealed partial class StoredFilesTests
@@ -30,7 +30,7 @@ public sealed partial class StoredFilesTests
     // Format 1 wrote an RSA key here, also in a rehearsal.
     private static readonly SecretsBundle Secrets = TestSecrets.Bundle with { KubernetesServiceAccountKey = NewRsaKey() };
 
-    public static TheoryData<int> Formats => [1, 2, 3, 4, 5, 6, 7, 8];
+    public static TheoryData<int> Formats => [1, 2, 3, 4, 5, 6, 7, 8, 9];
 
     [Theory]
     [MemberData(nameof(Formats))]
@@ -91,6 +91,7 @@ public sealed partial class StoredFilesTests
     [InlineData(6, new[] { 12, 8, 22 }, "StatefulSet/validators/w1")]
     [InlineData(7, new[] { 12, 8, 22 }, "StatefulSet/validators/w1")]
     [InlineData(8, new[] { 12, 8, 22 }, "StatefulSet/validators/w1")]
+    [InlineData(9, new[] { 12, 8, 22 }, "StatefulSet/validators/w1")]
     public void Journals_tell_what_each_run_did(int format, int[] effects, string firstTarget = "w1")
     {
         var runs = JournalReader.Runs(State(format));
@@ -131,6 +132,7 @@ public sealed partial class StoredFilesTests
     [InlineData(6, new[] { "20270101T163715Z" })]
     [InlineData(7, new[] { "20270102T141136Z" })]
     [InlineData(8, new[] { "20270104T125544Z" })]
+    [InlineData(9, new[] { "20270108T111230Z" })]
     public async Task Rollback_offers_the_runs_that_kept_a_former_state(int format, string[] offered)
     {
         using var folder = Open(format);
@@ -172,6 +174,7 @@ public sealed partial class StoredFilesTests
     [InlineData(6)]
     [InlineData(7)]
     [InlineData(8)]
+    [InlineData(9)]
     public void From_format_4_on_the_former_state_also_has_the_validators(int format)
     {
         using var folder = Open(format);
@@ -192,6 +195,7 @@ public sealed partial class StoredFilesTests
     [InlineData(6, "xdp.json", Slipway.Xdp.FilterMode.Observe)]
     [InlineData(7, "xdp.json", Slipway.Xdp.FilterMode.Observe)]
     [InlineData(8, "xdp.json", Slipway.Xdp.FilterMode.Observe)]
+    [InlineData(9, "xdp.json", Slipway.Xdp.FilterMode.Observe)]
     public void The_agent_reads_its_configuration(int format, string file, Slipway.Xdp.FilterMode mode = Slipway.Xdp.FilterMode.Enforce)
     {
         var result = ConfigReader.Read(File.ReadAllBytes(At(format, file)));
