@@ -15,6 +15,9 @@ public static partial class RegularFile
     /// <summary>The size limit for specs, patches, configs and secrets, about a thousand times their usual size.</summary>
     public const int LargestText = 64 * 1024 * 1024;
 
+    /// <summary>O_NONBLOCK. Without it, opening a pipe blocks until its other end is opened, as with .NET's own open.</summary>
+    private static int NonBlocking => OperatingSystem.IsMacOS() ? 0x4 : 0x800;
+
     /// <exception cref="IOException">The file does not exist, is not a regular file, or is too large.</exception>
     /// <exception cref="UnauthorizedAccessException">There is no permission to read the file.</exception>
     public static string ReadText(string path, int most = LargestText) => Decode(ReadBytes(path, most));
@@ -29,7 +32,7 @@ public static partial class RegularFile
     /// <inheritdoc cref="ReadText"/>
     public static byte[] ReadBytes(string path, int most = LargestText)
     {
-        using var file = IsInherited(path) ? File.OpenRead(path) : Open(path);
+        using var file = IsInherited(path) ? File.OpenRead(path) : OpenSequential(path);
         using var content = new MemoryStream();
         var buffer = new byte[64 * 1024];
         // Count while reading, because a device such as /dev/zero reports length 0 and never ends.
@@ -50,20 +53,10 @@ public static partial class RegularFile
     /// <inheritdoc cref="ReadText"/>
     public static FileStream Open(string path)
     {
-        if (Directory.Exists(path))
-        {
-            throw new IOException($"{path} is a directory, not a file");
-        }
-
-        var handle = OpenWithoutWaiting(path);
-        var file = new FileStream(handle, FileAccess.Read);
-        if (file.CanSeek)
-        {
-            return file;
-        }
-
-        file.Dispose();
-        throw new IOException($"{path} is a pipe, socket or device, not a regular file");
+        // Reject a pipe, and then open the file again so that the caller can seek. Only fcntl could clear O_NONBLOCK instead, and .NET
+        // cannot call a variadic function on macOS for arm64.
+        OpenSequential(path).Dispose();
+        return new FileStream(OpenHandle(path), FileAccess.Read);
     }
 
     /// <summary>
@@ -81,42 +74,44 @@ public static partial class RegularFile
             OperatingSystem.IsMacOS() ? 0x1 | 0x8 | 0x100
             : RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x1 | 0x400 | 0x8000
             : 0x1 | 0x400 | 0x20000;
-        return new FileStream(OpenWithoutWaiting(path, flags), FileAccess.Write, bufferSize: 0);
+        return new FileStream(OpenHandle(path, flags | NonBlocking), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Opens a file without waiting for the other end of a pipe. .NET's own open blocks forever on such a pipe.</summary>
-    private static SafeFileHandle OpenWithoutWaiting(string path, int flags = 0)
+    /// <summary>Opens a file to read it from start to end. Do not seek: .NET ignores the position of a non-blocking file.</summary>
+    private static FileStream OpenSequential(string path)
     {
-        var handle = OpenHandle(path, flags, isBlocking: false);
-        if (handle.Type is not (FileHandleType.RegularFile or FileHandleType.BlockDevice))
+        if (Directory.Exists(path))
         {
-            return handle;
+            throw new IOException($"{path} is a directory, not a file");
         }
 
-        // .NET ignores the stream's position when it reads from a non-blocking descriptor, so a seek would return the wrong bytes.
-        // The file is opened again, because fcntl is variadic, and .NET cannot call such a function on macOS for arm64.
-        handle.Dispose();
-        return OpenHandle(path, flags, isBlocking: true);
+        var file = new FileStream(OpenHandle(path, NonBlocking), FileAccess.Read);
+        if (file.CanSeek)
+        {
+            return file;
+        }
+
+        file.Dispose();
+        throw new IOException($"{path} is a pipe, socket or device, not a regular file");
     }
 
-    private static SafeFileHandle OpenHandle(string path, int flags, bool isBlocking)
+    private static SafeFileHandle OpenHandle(string path, int flags = 0)
     {
-        // O_NONBLOCK and O_CLOEXEC, the same on x86-64 and arm64
-        var nonBlocking = OperatingSystem.IsMacOS() ? 0x4 : 0x800;
         var closeOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
-        var descriptor = OpenFile(path, flags | closeOnExec | (isBlocking ? 0 : nonBlocking));
+        var descriptor = OpenFile(path, flags | closeOnExec);
         if (descriptor >= 0)
         {
             return new SafeFileHandle(descriptor, ownsHandle: true);
         }
 
+        const int WriteOnly = 0x1;
         const int NoEntry = 2,
             Denied = 13;
         var error = Marshal.GetLastPInvokeError();
         throw error switch
         {
             NoEntry => new FileNotFoundException($"file not found: {path}", path),
-            Denied => new UnauthorizedAccessException($"no permission to {(flags == 0 ? "read" : "write")} {path}"),
+            Denied => new UnauthorizedAccessException($"no permission to {((flags & WriteOnly) == 0 ? "read" : "write")} {path}"),
             _ => new IOException($"{path} cannot be opened: {Marshal.GetPInvokeErrorMessage(error)}"),
         };
     }

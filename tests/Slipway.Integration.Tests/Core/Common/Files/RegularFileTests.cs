@@ -45,6 +45,7 @@ public sealed class RegularFileTests : IDisposable
         Process.Start("mkfifo", path).WaitForExit();
 
         Assert.Contains("pipe", Assert.ThrowsAny<IOException>(() => RegularFile.ReadText(path)).Message, StringComparison.Ordinal);
+        Assert.Contains("pipe", Assert.ThrowsAny<IOException>(() => RegularFile.Open(path)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
