@@ -167,7 +167,7 @@ prepare_agent() {
     flock 9
     if is_older artifacts/bpf/solana_xdp.bpf.o bpf .ci/llvm.sh; then bash bpf/build.sh artifacts/bpf; fi
     if is_older artifacts/agent/xdp-agent src/Slipway.Agent src/Slipway.Xdp src/Slipway.MachineConfig/Diagnostics \
-      src/Slipway.Core/{Spec/CpuSet,Common/Files/DraftFile}.cs src/Directory.*; then
+      src/Slipway.Core/{Spec/CpuSet,Common/Files/DraftFile}.cs src/Directory.* .ci/llvm.sh; then
       say "building the node agent ..."
       # A test runner's own settings are not for this compiler.
       # shellcheck disable=SC2046  # one word a variable

@@ -12,7 +12,7 @@ mkdir -p "$1"
 out="$(cd "$1" && pwd)/$name.o"
 
 clang="${CLANG:-clang-$LLVM}"
-strip="${LLVM_STRIP:-llvm-strip}"
+strip="${LLVM_STRIP:-llvm-strip-$LLVM}"
 for tool in "$clang" "$strip"; do
   command -v "$tool" >/dev/null || { echo "$0: $tool is not installed (Debian: clang-$LLVM, llvm-$LLVM, libbpf-dev)" >&2; exit 3; }
 done
