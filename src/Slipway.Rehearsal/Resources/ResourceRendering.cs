@@ -79,7 +79,7 @@ internal static partial class ResourceRendering
     private static string PrettySize(long bytes)
     {
         var power = (int)Math.Log10(Math.Max(bytes, 1)) / 3;
-        var size = Math.Round(bytes / Math.Pow(1000, power), 1, MidpointRounding.AwayFromZero);
+        var size = Math.Floor((bytes / Math.Pow(1000, power) * 10) + 0.5) / 10;
         string[] units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
         return $"{size.ToString(size < 10 ? "F1" : "F0", System.Globalization.CultureInfo.InvariantCulture)} {units[power]}";
     }
