@@ -115,6 +115,15 @@ public sealed class AgentMetricsTests
     }
 
     [Fact]
+    public void Tables_without_a_schema_are_refused()
+    {
+        var json = JsonNode.Parse(StatusJson.Write(Samples.Tables))!.AsObject();
+        json.Remove("schema");
+
+        Assert.Null(StatusJson.ReadTables(Encoding.UTF8.GetBytes(json.ToJsonString())));
+    }
+
+    [Fact]
     public void Status_and_tables_are_written_as_the_serializer_would_and_read_as_it_would()
     {
         var options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
