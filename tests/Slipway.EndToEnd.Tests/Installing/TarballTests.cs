@@ -76,7 +76,7 @@ public sealed partial class TarballTests
 
         Assert.Matches(@"\d+\.\d+\.\d+", version);
         // No input makes it crash. But nothing except a stack trace needs the name of this method.
-        Assert.True(File.ReadAllBytes(folder.At("slipway")).AsSpan().IndexOf("OpenWithoutWaiting"u8) >= 0);
+        Assert.True(File.ReadAllBytes(folder.At("slipway")).AsSpan().IndexOf("OpenSequential"u8) >= 0);
     }
 
     [Fact]
