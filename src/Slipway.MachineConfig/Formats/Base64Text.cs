@@ -13,6 +13,9 @@ internal static class Base64Text
         return Convert.TryFromBase64String(ClearUnusedBits(text), bytes, out var length) ? bytes[..length] : null;
     }
 
+    /// <summary>Like <see cref="ToBytes"/>, but rejects spaces and tabs, as Go does.</summary>
+    public static byte[]? ToBytesWithoutBlanks(string text) => text.AsSpan().ContainsAny(' ', '\t') ? null : ToBytes(text);
+
     public static string? Decode(string text) => ToBytes(text) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
     /// <summary>

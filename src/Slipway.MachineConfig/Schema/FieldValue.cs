@@ -48,7 +48,7 @@ internal static partial class FieldValue
             ScalarFormat.AddressAndPort => text.Length == 0 || IsAddressAndPort(text),
             ScalarFormat.Prefix => text.Length == 0 || IsPrefix(text),
             ScalarFormat.Hex => IsHex(text.Replace(":", "", StringComparison.Ordinal)),
-            ScalarFormat.Base64 => IsBase64(text),
+            ScalarFormat.Base64 => Base64Text.ToBytesWithoutBlanks(text) is not null,
             ScalarFormat.Url => GoUrl.IsValid(text),
             ScalarFormat.ByteSize when type.Form == MergeForm.Always => text.Length == 0 || ByteSize.TryParse(Positive(text, talos), out _),
             ScalarFormat.ByteSize => ByteSize.TryParse(text, out _),
@@ -85,8 +85,6 @@ internal static partial class FieldValue
     }
 
     public static bool IsPrefix(string text) => Cidr.TryParse(text, out _);
-
-    public static bool IsBase64(string text) => !text.AsSpan().ContainsAny(' ', '\t') && Base64Text.ToBytes(text) is not null;
 
     private static string Positive(string text, ReleaseLine talos) => text.StartsWith('-') && talos >= s_negativeSizes ? text[1..] : text;
 

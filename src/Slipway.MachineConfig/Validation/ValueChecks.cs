@@ -27,13 +27,11 @@ internal static class ValueChecks
 
     public static void WireguardKey(ConfigValue key)
     {
-        if (key.Text.Length > 0 && BytesFromBase64(key.Text)?.Length != WireguardKeyBytes)
+        if (key.Text.Length > 0 && Base64Text.ToBytesWithoutBlanks(key.Text)?.Length != WireguardKeyBytes)
         {
             key.Error("not a WireGuard key", $"{WireguardKeyBytes} bytes in base64, as 'wg genkey' and 'wg pubkey' print them");
         }
     }
-
-    public static byte[]? BytesFromBase64(string text) => text.AsSpan().ContainsAny(' ', '\t') ? null : Base64Text.ToBytes(text);
 
     /// <summary>Validates a list of networks or addresses that filter a node's addresses; a leading ! excludes a match.</summary>
     public static void Subnets(ConfigValue list)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation.Kinds;
@@ -137,7 +138,10 @@ internal static class NetworkRules
     public static void DiscoveryIdentity(ConfigValue identity)
     {
         identity.Require("clusterID", "clusterSecret");
-        if (!identity["clusterSecret"].IsEmpty && ValueChecks.BytesFromBase64(identity["clusterSecret"].Text)?.Length != ClusterSecretBytes)
+        if (
+            !identity["clusterSecret"].IsEmpty
+            && Base64Text.ToBytesWithoutBlanks(identity["clusterSecret"].Text)?.Length != ClusterSecretBytes
+        )
         {
             identity["clusterSecret"].Error("not a valid cluster secret", $"{ClusterSecretBytes} bytes in base64");
         }
