@@ -1,4 +1,5 @@
 using Slipway.Core.Configs.Final;
+using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Policies;
 
@@ -7,6 +8,17 @@ namespace Slipway.Core.Policies;
 internal sealed record FirewallChain(bool Blocks, IReadOnlyList<FirewallOpening> Rules)
 {
     public bool IsOn => Blocks || Rules.Count > 0;
+
+    public static FirewallChain Read(ClusterSpec spec, Sensitive config)
+    {
+        var findings = new List<Diagnostic>();
+        var context = new ValidationContext("config", MachineConfigText.Parse("config", config.Reveal(), findings), spec.Talos, findings);
+        var blocks = context.Values("NetworkDefaultActionConfig").LastOrDefault()?["ingress"].Is("block") == true;
+        return new FirewallChain(blocks, [.. context.Values("NetworkRuleConfig").Select(FirewallOpening.Read)]);
+    }
+
+    /// <summary>True if the firewall allows every address of the range.</summary>
+    public bool Admits(string protocol, int port, string range) => Admits(protocol, port, rule => rule.AdmitsAll(range));
 
     /// <summary>
     /// True if the firewall allows the sender. If the default action is accept, each rule blocks its ports for all sources that it does not

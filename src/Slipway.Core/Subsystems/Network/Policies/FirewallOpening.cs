@@ -12,6 +12,8 @@ internal sealed record FirewallOpening(
     IReadOnlySet<string> Except
 )
 {
+    public string Name => Document["name"].Text;
+
     public static FirewallOpening Read(ConfigValue rule)
     {
         var sources = rule["ingress"].Items;
