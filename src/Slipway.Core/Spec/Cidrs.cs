@@ -37,6 +37,9 @@ internal static class Cidrs
         && outer.PrefixLength <= inner.PrefixLength
         && outer.Contains(inner.BaseAddress);
 
+    public static bool Overlaps(IPNetwork range, string other) =>
+        TryParse(other, out var parsed) && (Contains(range, parsed) || Contains(parsed, range));
+
     /// <summary>True if the ranges together contain every address of <paramref name="inner"/>, even if no single range does.</summary>
     public static bool Cover(IReadOnlyCollection<IPNetwork> ranges, IPNetwork inner) => !Without(inner, ranges).Any();
 
@@ -68,6 +71,9 @@ internal static class Cidrs
     /// <summary>Returns a key that sorts addresses numerically, IPv4 first, and DNS names alphabetically.</summary>
     public static string SortKey(string address) =>
         IPAddress.TryParse(address, out var parsed) ? Convert.ToHexString(parsed.MapToIPv6().GetAddressBytes()) : address;
+
+    /// <summary>Returns a key that sorts the sources of a firewall rule: networks keep their order, and single addresses follow.</summary>
+    public static string SourceSortKey(string range) => Single(range) == range ? SortKey(range.Split('/')[0]) : "";
 
     private static int Bits(IPAddress address) => address.GetAddressBytes().Length * 8;
 }

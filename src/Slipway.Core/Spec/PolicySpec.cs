@@ -30,7 +30,7 @@ public sealed record PolicySpec
     public bool Audit { get; init; } = true;
 
     /// <summary>
-    /// True enables Talos' firewall on all nodes, and false on none. Null lets <see cref="Policies.TalosFirewall"/> choose the nodes.
+    /// True makes Talos' firewall block by default on all nodes, and false turns it off. See <see cref="Policies.TalosFirewall"/>.
     /// </summary>
     public bool? HostFirewall { get; init; }
 
@@ -62,9 +62,7 @@ public sealed record PolicySpec
     /// <summary>DNS names (Cilium matchPattern) that pods in the Jupiter namespace may look up and reach.</summary>
     public IReadOnlyList<string> AllowedDomains { get; init; } = ["*.solana.com", "*.jup.ag"];
 
-    /// <summary>
-    /// Source networks to block. Enforced network policies drop their packets, and so does the XDP filter on the ports that it protects.
-    /// </summary>
+    /// <summary>Source networks that Talos' firewall, enforced network policies and the XDP filter drop.</summary>
     public IReadOnlyList<string> DenyCidrs { get; init; } = [];
 }
 
@@ -78,6 +76,35 @@ public sealed record PortRange(int First, int Last)
     internal int Count => Last - First + 1;
 
     internal bool Overlaps(PortRange other) => First <= other.Last && other.First <= Last;
+
+    /// <summary>Sorts the ranges, and merges those that overlap.</summary>
+    internal static List<PortRange> Merge(IEnumerable<PortRange> ranges)
+    {
+        var merged = new List<PortRange>();
+        foreach (var range in ranges.OrderBy(range => range.First))
+        {
+            if (merged is [.., var last] && last.Overlaps(range))
+            {
+                merged[^1] = last with { Last = Math.Max(last.Last, range.Last) };
+            }
+            else
+            {
+                merged.Add(range);
+            }
+        }
+
+        return merged;
+    }
+
+    /// <summary>Cuts the ports from the lowest to the highest into segments, none of which is partly inside one of the ranges.</summary>
+    internal static IEnumerable<PortRange> Split(IEnumerable<PortRange> ranges)
+    {
+        var starts = ranges.SelectMany(range => new[] { range.First, range.Last + 1 }).Distinct().Order().ToList();
+        return starts.Zip(starts.Skip(1), (first, next) => new PortRange(first, next - 1));
+    }
+
+    internal static List<PortRange> Without(IEnumerable<PortRange> ranges, IEnumerable<PortRange> taken) =>
+        [.. taken.Aggregate(ranges, (rest, one) => rest.SelectMany(range => range.Without(one)))];
 
     /// <summary>Subtracts a range, which leaves zero, one or two ranges.</summary>
     public IEnumerable<PortRange> Without(PortRange taken) =>

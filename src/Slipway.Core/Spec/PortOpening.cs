@@ -15,10 +15,20 @@ public sealed record OpeningSpec
 
     /// <summary>The sources: CIDRs, operators, nodes, cluster or everybody. If empty, the preset supplies them.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
+
+    /// <summary>The nodes that open the ports.</summary>
+    public IReadOnlyList<OpeningTarget> To { get; init; } = [OpeningTarget.Validators];
+}
+
+public enum OpeningTarget
+{
+    Validators,
+    Workers,
+    ControlPlanes,
 }
 
 /// <summary>
-/// Ports of one protocol that validator nodes open to some sources, in the network policies, Talos' firewall and the XDP filter.
+/// Ports of one protocol that nodes open to some sources, in the network policies, Talos' firewall and the XDP filter.
 /// </summary>
 /// <param name="Name">The name of the entry in <c>policies.open</c>.</param>
 /// <param name="Protocol">tcp, udp or gre.</param>
@@ -47,6 +57,8 @@ internal sealed record PortOpening(string Name, string Protocol, PortRange? Port
             ["shredstream"] = new(["20000/udp"], []) { EndNotice = "Jito announced the end of ShredStream for 5 September 2026" },
         };
 
+    public IReadOnlyList<OpeningTarget> To { get; init; } = [];
+
     /// <summary>The ports and protocol in the spec's notation.</summary>
     public string Text => Ports is null ? Protocol : $"{Ports.Text}/{Protocol}";
 
@@ -54,6 +66,10 @@ internal sealed record PortOpening(string Name, string Protocol, PortRange? Port
     public IEnumerable<string> Networks => From.Where(source => source.Contains('/', StringComparison.Ordinal));
 
     public bool IsForEverybody => From.Contains(Everybody) || Cidrs.ParseAll(Networks).Any(MeansEverybody);
+
+    public bool IsOn(NodeSpec node) =>
+        To.Contains(node.Role == NodeRole.ControlPlane ? OpeningTarget.ControlPlanes : OpeningTarget.Workers)
+        || (To.Contains(OpeningTarget.Validators) && ValidatorNodes.Contains(node));
 
     /// <summary>
     /// True for a network larger than a /8, which counts as open to everybody because no single sender owns that many addresses. IPv6's
@@ -84,8 +100,8 @@ internal sealed record PortOpening(string Name, string Protocol, PortRange? Port
 
         PortOpening Create(string text, IReadOnlyList<string> sources) =>
             text.Split('/') is [var numbers, var protocol] && MiscFormats.TryPorts(numbers, out var ports)
-                ? new(name, protocol, ports, sources)
-                : new(name, text, null, sources);
+                ? new(name, protocol, ports, sources) { To = entry.To }
+                : new(name, text, null, sources) { To = entry.To };
     }
 }
 

@@ -16,9 +16,10 @@ public static class SpecText
     public static string? WithXdpMode(string file, string text, FilterMode mode) =>
         SetValue(file, text, "xdp", "mode", YamlScalars.Write(XdpKeys.Mode.Write(mode)!.GetValue<string>()));
 
-    /// <summary>Sets <c>policies.audit</c> to false.</summary>
+    /// <summary>Sets a flag of the section <c>policies</c>, such as <c>audit</c>.</summary>
     /// <returns>Null if the text cannot be edited safely.</returns>
-    internal static string? WithEnforcedPolicies(string file, string text) => SetValue(file, text, "policies", "audit", "false");
+    internal static string? WithPolicyFlag(string file, string text, string key, bool value) =>
+        SetValue(file, text, "policies", key, value ? "true" : "false");
 
     private static string? SetValue(string file, string text, string section, string key, string value)
     {

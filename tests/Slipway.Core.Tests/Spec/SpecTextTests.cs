@@ -29,7 +29,7 @@ public sealed class SpecTextTests
     [InlineData("a: 1 # mine", "a: 1 # mine\npolicies:\n  audit: false\n")]
     [InlineData("a: &shared true\npolicies: {audit: *shared}\n", null)]
     public void Enforcing_policies_changes_only_the_audit_key(string before, string? after) =>
-        Assert.Equal(after, SpecText.WithEnforcedPolicies("cluster.yaml", before));
+        Assert.Equal(after, SpecText.WithPolicyFlag("cluster.yaml", before, "audit", false));
 
     [Fact]
     public void Off_is_text_and_no_boolean() =>

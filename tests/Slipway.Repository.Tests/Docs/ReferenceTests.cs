@@ -73,7 +73,6 @@ public sealed partial class ReferenceTests
         var offered = requests.SelectMany(request =>
             lists
                 .SelectMany(list => PatchVariables.Each(list, request.Node, request.Node.Interface).SelectMany(item => item))
-                .Concat(FirewallRuleBuilder.Values(spec))
                 .Concat(request.Node.Interfaces.SelectMany(link => LinkVariables.Values(link, spec.Network, classic: true)))
                 .Select(value => value.Name)
                 .Concat(PatchVariables.Values(request).Keys)

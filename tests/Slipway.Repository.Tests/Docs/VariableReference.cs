@@ -112,25 +112,6 @@ internal static partial class VariableReference
         ("jit-harden", "the profile's `bpfJitHarden`"),
         ("agent-config", "configuration of the XDP filter's agent, as JSON"),
         ("stake-list", "the stake list from `xdp.stake.file`, in the format that the XDP filter's agent reads"),
-        ("nodes", "the addresses of all nodes, as a list of subnets"),
-        ("control-planes", "the addresses of the control planes, as a list of subnets"),
-        ("nodes-and-pods", "the node addresses and the pod CIDRs"),
-        ("operators-and-nodes", "`network.operatorCIDRs` and the node addresses"),
-        ("operators-nodes-and-pods", "`network.operatorCIDRs`, the node addresses and the pod CIDRs"),
-        ("rpc-clients", "the node addresses and the pod CIDRs, plus `network.operatorCIDRs` if `policies.rpcClients` includes `operators`"),
-        ("everybody", "all IPv4 and IPv6 addresses, except those that `policies.denyCIDRs` blocks"),
-        ("gossip-ports", "a validator's TCP ports: `policies.gossip`, excluding `policies.rpc` and the metrics ports 9962-9967"),
-        (
-            "validator-ports",
-            "a validator's UDP ports: `policies.gossip`, excluding Cilium's tunnel port. If `policies.gossip` has its default "
-                + "value, 8000-8002, the range 8000-10000 is used instead."
-        ),
-        (
-            "tunnel-ports",
-            "the standard UDP ports of Geneve, VXLAN and Cilium's WireGuard, plus a custom `tunnelPort` from `cilium.values`, and "
-                + "KubeSpan's port if a node uses KubeSpan"
-        ),
-        ("rpc-ports", "`policies.rpc`"),
     ];
 
     /// <summary>Each variable that a file in talos-patches uses, with the names of those files.</summary>

@@ -8,6 +8,7 @@ using Slipway.Core.Importing;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Preparing;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -67,7 +68,9 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             );
         }
 
-        var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, cluster.Cluster));
+        var seen = desired.Spec.Nodes.Zip(cluster.Nodes).ToDictionary(pair => pair.First.Name, pair => pair.Second.Seen);
+        var observed = new ObservedState(seen, cluster.Cluster, new LocalObservation());
+        var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, observed));
         return new(desired, [.. nodes], new(access, cluster))
         {
             Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. DescribeMissingPolicies(desired)],
@@ -85,6 +88,19 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         await using var session = ClusterSession.Open(context, harmless);
         var desired = session.Desired;
         SpecFolder.ThrowIfErrors(desired.Faults);
+        if (
+            TalosFirewall.IsOn(desired.Spec)
+            && desired.Spec.Nodes.FirstOrDefault(node => NodeAddresses.Collect([node]).Count == 0) is { } named
+        )
+        {
+            throw TextFiles.Bad(
+                input.File,
+                $"the exported firewall rules would not admit {named.Name}, because its address is the DNS name {named.Address}",
+                "an IP address for every node",
+                "use the node's IP address, or set policies.hostFirewall: false"
+            );
+        }
+
         var bases = files.ReadBaseConfigs(desired.Spec, new List<Diagnostic>());
         var secrets = desired.ReadSecrets();
         List<ExportedNode> nodes =
@@ -108,15 +124,16 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
     public static ReleaseVersion FindConfigFormat(ClusterSpec spec, NodeSpec node) =>
         spec.Configs.Contract is { } contract && contract < spec.TalosOf(node) ? contract : spec.TalosOf(node);
 
-    private static ExportedNode Compare(DesiredState desired, NodeSpec node, LiveNode live, ClusterObservation cluster)
+    private static ExportedNode Compare(DesiredState desired, NodeSpec node, LiveNode live, ObservedState observed)
     {
         var image = NodeImage.Select(desired.Spec, node);
-        var wanted = ConfigPlanner.Wanted(desired, node, live.Seen);
+        var wanted = ConfigPlanner.Wanted(desired, node, observed);
         var installed = live.Seen.Boot?.Extensions.Select(extension => extension.Name) ?? [];
         var needsUpgrade = image.Extensions.Except(installed).Any() || KernelArgumentCheck.Missing(desired.Spec, node, live.Seen).Count > 0;
         return new(node, image, ConfigPatchWriter.Between(live.Config.Reveal(), wanted.Reveal(), live.Talos), needsUpgrade)
         {
-            HasOldRules = CniReplacement.FindReplaced(desired, cluster).Count > 0 || CniReplacement.HasFlannelLink(live.Seen.Links),
+            HasOldRules =
+                CniReplacement.FindReplaced(desired, observed.Cluster).Count > 0 || CniReplacement.HasFlannelLink(live.Seen.Links),
         };
     }
 

@@ -6,21 +6,19 @@ namespace Slipway.Cli.Commands.Network;
 
 internal sealed class PolicyEnforceCommand : OperationCommand
 {
-    private readonly RestartWindowFlags _restartWindow = new();
-
     private readonly WindowFlag _windows = new();
 
     public PolicyEnforceCommand()
         : base(
             "enforce",
-            "Leave audit mode and enforce the network policies. Tests them on each node, sets policies.audit: "
-                + "false in the spec, and applies that change"
-        ) => AddOptions([.. _restartWindow.All, _windows.Option]);
+            "Enforce the network policies. Tests them on each node, sets policies.audit: false in the spec, and applies that change with "
+                + "any pending edits of the policies"
+        ) => AddOptions(_windows.Option);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway policy enforce", "enforce the network policies; first run 'slipway flows --since 24h' to see what would be dropped"),
-        new("slipway policy enforce --dry-run", "show the plan, including any validator restarts"),
+        new("slipway policy enforce --dry-run", "show the plan"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -29,8 +27,8 @@ internal sealed class PolicyEnforceCommand : OperationCommand
         var source = ClusterSession.Source(context, input);
         var edit = EnforceOperation.CreateEdit(source);
         await using var session = ClusterSession.Open(context, input with { Text = edit?.After ?? input.Text });
-        var drain = session.Options.Drain with { RestartWindow = _restartWindow.Read(context) };
-        session.Options = _windows.Into(session.Options with { Drain = drain }, context);
+
+        session.Options = _windows.Into(session.Options, context);
         var hasRun = await RunAsync(context, session, EnforceOperation.Create(source, edit), cancellationToken);
         if (hasRun)
         {

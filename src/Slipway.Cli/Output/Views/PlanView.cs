@@ -214,7 +214,8 @@ internal static class PlanView
     }
 
     private static bool IsOnNode(PlannedAction action) =>
-        action.Phase is PhaseIds.Kubernetes or PhaseIds.Firewalls or PhaseIds.ControlPlanes or PhaseIds.Workers;
+        PhaseIds.IsOfAddresses(action.Phase)
+        || action.Phase is PhaseIds.Kubernetes or PhaseIds.FirewallRules or PhaseIds.ControlPlanes or PhaseIds.Workers;
 
     /// <summary>For example <c>Kubernetes v1.34.1 -> v1.35.0</c>.</summary>
     private static IEnumerable<string> Versions(Plan plan) =>

@@ -173,9 +173,11 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     private RenderRequest Request(LiveNode node, IReadOnlyList<Sensitive> patches)
     {
         var stanza = spec.Nodes.First(other => other.Name == node.Name);
+        // Slipway's firewall is new to a node that lacks its rules. No patch must delete them, so that the next 'up' adds them.
+        var policies = FirewallConfig.Read(node.Config).Members is null ? spec.Policies with { HostFirewall = false } : spec.Policies;
         return new RenderRequest
         {
-            Spec = spec.For(stanza),
+            Spec = spec.For(stanza) with { Policies = policies },
             Node = stanza,
             Secrets = cluster.Secrets,
             CiliumValues = _values,

@@ -153,7 +153,7 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
     private bool HasClassicConfigs =>
         cluster.Nodes.All(node => node.Read.Find(ConfigDocument.LegacyKind, "cluster.controlPlane") is not null);
 
-    /// <summary>True if all nodes have Slipway's rules for the Talos firewall. By default only validator nodes have them.</summary>
+    /// <summary>True if all nodes block by default with Slipway's rules. Otherwise, only validator nodes do.</summary>
     private bool HasFirewall => cluster.Nodes.All(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
 
     /// <summary>The smallest MTU of the links for the cluster's own traffic.</summary>

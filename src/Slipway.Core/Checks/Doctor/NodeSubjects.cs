@@ -10,7 +10,7 @@ internal static class NodeSubjects
     /// <param name="stage">The stage to use, unless the node is in maintenance mode, which always counts as a blank machine.</param>
     public static NodeSubject Create(DesiredState desired, NodeSpec node, NodeObservation seen, CheckStages stage)
     {
-        var config = ConfigPlanner.Wanted(desired, node, seen).Reveal();
+        var config = ConfigPlanner.Wanted(desired, node, seen, desired.Configs[node.Name]).Reveal();
         var intent = NodeIntentReader.Read(config);
         var image = NodeImage.Select(desired.Spec, node);
         return CreateWithoutIntent(desired, node, seen, stage) with

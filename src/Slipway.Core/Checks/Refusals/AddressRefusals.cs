@@ -1,4 +1,5 @@
 using System.Net;
+using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Refusals;
@@ -15,6 +16,7 @@ internal static class AddressRefusals
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
+        var members = new LiveMembers(desired, observed);
         var running = desired
             .ActiveNodes.Select(node => (Node: node, Seen: observed.Nodes.GetValueOrDefault(node.Name)))
             .Where(pair => pair.Seen is { Mode: NodeMode.Configured, Config: not null })
@@ -22,9 +24,8 @@ internal static class AddressRefusals
             .ToList();
         foreach (var (node, seen) in running.Where(pair => pair.Seen.Config!.Reveal() != desired.Configs[pair.Node.Name].Reveal()))
         {
-            var documents = MachineConfigText.Parse("config", seen.Config!.Reveal(), new List<Diagnostic>());
-            var now = LiveNetwork.Read(seen, NodeDetail.Nothing, NodeNetworkReader.Read(documents, node.Address).Settings, node.Address);
-            var wanted = desired.Spec.NetworkOf(node);
+            var now = LiveNetwork.Read(seen, NodeDetail.Nothing, FirewallConfig.Read(seen.Config!).Settings, node.Address);
+            var wanted = new NodeNetwork(desired.Spec.NetworkOf(node).Links, members.Complete(node).Settings, node.Address);
             var etcdMove = node.Role == NodeRole.ControlPlane ? FindMove(now.EtcdAddresses, wanted.EtcdAddresses) : null;
             var move = etcdMove ?? FindMove(now.KubeletAddresses, wanted.KubeletAddresses);
             if (move is null)

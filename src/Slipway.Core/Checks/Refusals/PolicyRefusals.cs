@@ -13,13 +13,7 @@ internal static class PolicyRefusals
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         WantsEnforcement(desired)
             ? (
-                (ChangeRefusal?[])
-                    [
-                        CutControl(desired, observed),
-                        SwitchedToAudit(desired, observed),
-                        ClosedJupiter(desired, observed),
-                        TooFewPorts(desired, observed),
-                    ]
+                (ChangeRefusal?[])[CutControl(desired, observed), ClosedJupiter(desired, observed), TooFewPorts(desired, observed)]
             ).OfType<ChangeRefusal>()
             : [];
 
@@ -32,10 +26,6 @@ internal static class PolicyRefusals
     /// <param name="values">The values of Cilium's chart.</param>
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
-
-    /// <summary>Returns the refusal of a spec that enforces policies while 'slipway policy audit' is in effect; null otherwise.</summary>
-    public static ChangeRefusal? FindAuditOverride(DesiredState desired, ObservedState observed) =>
-        WantsEnforcement(desired) ? SwitchedToAudit(desired, observed) : null;
 
     private static bool WantsEnforcement(DesiredState desired) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
@@ -61,23 +51,6 @@ internal static class PolicyRefusals
             )
             : null;
     }
-
-    /// <summary>
-    /// Refuses a full run while 'slipway policy audit' is in effect. The run would restore the DNS restrictions on Jupiter's pods, and then
-    /// wait in vain for the Cilium agents to leave audit mode. They do so only on a restart, which would undo the operator's choice. A run
-    /// for selected nodes is not affected.
-    /// </summary>
-    private static ChangeRefusal? SwitchedToAudit(DesiredState desired, ObservedState observed) =>
-        desired.Scope is null && !desired.EndsAuditSwitch && observed.Cluster.SwitchedToAudit is { Count: > 0 } nodes
-            ? new ChangeRefusal(
-                [],
-                $"'slipway policy audit' is in effect on {ShortList.Names(nodes, Named)}, and the spec enforces policies",
-                "the same mode in the spec and on the nodes",
-                "policies.audit: false in the spec, and Cilium agents in audit mode",
-                "to keep audit mode while you correct the policies, set policies.audit: true; to enforce the cluster's present policies "
-                    + "again, apply any pending change of a node with 'slipway up --node NAME', and then run 'slipway policy enforce'"
-            )
-            : null;
 
     /// <summary>
     /// Refuses if other policies in the cluster would block control traffic. A deny rule in any policy overrides everything that Slipway's

@@ -1,4 +1,3 @@
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Refusals;
@@ -10,10 +9,7 @@ namespace Slipway.Core.Refusals;
 /// </summary>
 internal static class ValidatorPortRefusals
 {
-    private const string RpcHint =
-        "set policies.hostFirewall: true and policies.audit: true, and run 'slipway up', so that Talos' firewall protects the RPC; "
-        + "for a validator that is not in the spec, you can instead set policies.audit: true alone, print and apply its manifest, and "
-        + "run 'slipway validator restart'";
+    private const string RpcHint = "keep Talos' firewall on, or first restart the validator with the argument --rpc-bind-address 127.0.0.1";
 
     /// <summary>Finds the refusals without duplicates, because a pod and its StatefulSet usually yield the same refusal.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
@@ -30,7 +26,7 @@ internal static class ValidatorPortRefusals
                     "the validator's RPC listens on all addresses, and would be open to anyone",
                     "an RPC on 127.0.0.1, or a firewall before it",
                     $"neither enforced policies nor Talos' firewall before port {rpc} afterwards",
-                    $"{RpcHint}; to stop policies at once, run 'slipway policy audit'"
+                    RpcHint
                 );
             }
 
@@ -65,7 +61,7 @@ internal static class ValidatorPortRefusals
             return IsGuardedNow(spec, observed, node, rpc) ? null : $"{listens}, and is open to anyone; {RpcHint}";
         }
 
-        return after.Talos is null && LiveFirewall(spec, observed, node) is not null
+        return !after.Talos.IsOn && LiveFirewall(spec, observed, node).IsOn
             ? $"{listens}; without Talos' firewall it is open to anyone after each boot, until Cilium has its policies; "
                 + "print and apply its manifest, and run 'slipway validator restart'"
             : null;
@@ -88,7 +84,11 @@ internal static class ValidatorPortRefusals
         var stranger = ClusterEnds.Stranger(desired.Spec);
         return from node in desired.ActiveNodes
             join ports in observed.Cluster.ValidatorPorts on node.Name equals ports.Node
-            select (node, ports, new Firewalls(stranger, ClusterEnds.Node(node), cilium, FirewallAccess.Read(desired, node)));
+            select (
+                node,
+                ports,
+                new Firewalls(stranger, ClusterEnds.Node(node), cilium, FirewallChain.Read(desired.Spec, desired.Configs[node.Name]))
+            );
     }
 
     private static bool IsGuardedNow(ClusterSpec spec, ObservedState observed, NodeSpec node, int rpc)
@@ -100,14 +100,14 @@ internal static class ValidatorPortRefusals
             || !talos.Admit(rpc, Transport.Tcp);
     }
 
-    private static FirewallAccess? LiveFirewall(ClusterSpec spec, ObservedState observed, NodeSpec node) =>
-        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? FirewallAccess.Read(spec, config.Reveal()) : null;
+    private static FirewallChain LiveFirewall(ClusterSpec spec, ObservedState observed, NodeSpec node) =>
+        FirewallChain.Read(spec, observed.Nodes.GetValueOrDefault(node.Name)?.Config ?? new Sensitive(""));
 
-    /// <summary>The firewalls between an unknown sender and a node. A firewall that drops nothing is null.</summary>
-    private sealed record Firewalls(NetworkEnd Stranger, NetworkEnd Node, PolicySimulation? Cilium, FirewallAccess? Talos)
+    /// <summary>The firewalls between an unknown sender and a node. Cilium is null if it drops nothing.</summary>
+    private sealed record Firewalls(NetworkEnd Stranger, NetworkEnd Node, PolicySimulation? Cilium, FirewallChain Talos)
     {
         public bool Admit(int port, Transport transport) =>
             Cilium?.Judge(Stranger, Node, port, transport).Outcome != PolicyOutcome.Dropped
-            && Talos?.Admits($"{Stranger.Address}/32", $"{transport}", new PortRange(port, port)) != false;
+            && Talos.Admits($"{transport}", port, $"{Stranger.Address}/32");
     }
 }

@@ -93,6 +93,9 @@ public sealed record ClusterObservation
     /// <summary>Nodes whose Cilium agent is in audit mode although the release enforces policies, as after 'policy audit'.</summary>
     internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
 
+    /// <summary>Addresses that a node's firewall admits, and at which no machine of this cluster responds.</summary>
+    internal IReadOnlyList<string> VacantAddresses { get; init; } = [];
+
     /// <summary>Unreachable control planes that are not in the spec, but that Talos' cluster discovery still lists.</summary>
     internal IReadOnlyList<string> GoneControlPlanes { get; init; } = [];
 

@@ -45,11 +45,11 @@ public sealed record DesiredState
     /// </summary>
     internal Deferral? Deferral { get; init; }
 
+    /// <summary>The addresses of the machines that this run takes out of the cluster, as CIDRs. The firewalls stop admitting them.</summary>
+    internal IReadOnlyList<string> DepartedAddresses { get; init; } = [];
+
     /// <summary>The operator accepts that pods lose their network while Cilium's routing, NAT or IPAM changes.</summary>
     public bool AllowsPodNetworkOutage { get; init; }
-
-    /// <summary>True if the run itself restarts the Cilium agents that 'slipway policy audit' has switched to audit mode.</summary>
-    internal bool EndsAuditSwitch { get; init; }
 
     /// <summary>The machine config of each node by its name.</summary>
     public required IReadOnlyDictionary<string, Sensitive> Configs { get; init; }
@@ -103,7 +103,7 @@ public sealed record DesiredState
         this with
         {
             // A firewall step does not put its node in scope. A node that only needs its firewall opened therefore gets no other change.
-            Scope = steps.Where(step => step.Phase != PhaseIds.Firewalls).Select(step => step.Target).ToHashSet(),
+            Scope = steps.Where(step => !PhaseIds.IsOfAddresses(step.Phase)).Select(step => step.Target).ToHashSet(),
             Steps = steps,
         };
 

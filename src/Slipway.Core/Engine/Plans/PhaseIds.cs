@@ -28,6 +28,9 @@ public static class PhaseIds
     public const string Policies = "policies";
     public const string Verify = "verify";
 
+    internal const string FirewallRules = "firewall-rules";
+    internal const string FirewallCleanup = "firewall-cleanup";
+    internal const string Agents = "cilium-agents";
     internal const string Installers = "installers";
     internal const string ApiServers = "api-servers";
     internal const string BootEntries = "boot-entries";
@@ -55,6 +58,9 @@ public static class PhaseIds
 
     /// <summary>Returns the phase that applies machine config changes to the nodes of a role.</summary>
     internal static string ForRole(NodeRole role) => role == NodeRole.ControlPlane ? ControlPlanes : Workers;
+
+    /// <summary>True if the phase changes only which machines the firewalls admit. It does so on every node, whatever the run's scope.</summary>
+    internal static bool IsOfAddresses(string phase) => phase is Firewalls or FirewallCleanup;
 
     /// <summary>True if the phase acts only on validators and does not need access to the machines.</summary>
     internal static bool IsOfValidators(string phase) =>

@@ -30,6 +30,7 @@ internal static class SpecParts
         action.Phase switch
         {
             PhaseIds.Upgrade or PhaseIds.UpgradeInstalled or PhaseIds.UpgradeWorkers => action.Node,
+            PhaseIds.FirewallRules => action.Node,
             PhaseIds.ApiServers or PhaseIds.Kubernetes or PhaseIds.ControlPlanes or PhaseIds.Workers => action.Node,
             PhaseIds.Cilium when action.Risks.HasFlag(Risks.Restart) => Cilium,
             PhaseIds.Policies => Policies,

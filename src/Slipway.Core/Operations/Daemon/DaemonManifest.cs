@@ -51,7 +51,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     public bool IsCutOff =>
         !Spec.Daemon.InCluster
         && Spec.Nodes.Any(node =>
-            TalosFirewall.IsOn(Spec, node) || (Spec.Policies is { Enabled: true, Audit: false } && ValidatorNodes.Contains(node))
+            TalosFirewall.Blocks(Spec, node) || (Spec.Policies is { Enabled: true, Audit: false } && ValidatorNodes.Contains(node))
         );
 
     private bool HasIpv6 => Spec.Network.PodCidrs.Any(range => range.Contains(':', StringComparison.Ordinal));

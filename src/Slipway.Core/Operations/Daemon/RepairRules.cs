@@ -57,8 +57,13 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
                 "the node's validator would start again",
             { Trial.Refusal: not null } => "its network change cannot be tested first",
             _ when FindSetting(action, Risks.Data) is { } path => $"{path} can lose data or the node",
-            { Phase: PhaseIds.Cilium or PhaseIds.Policies } when observed.Cluster.SwitchedToAudit.Count > 0 =>
-                "policies were switched off with 'slipway policy audit'",
+            { Phase: PhaseIds.Firewalls } => FirewallPlanner.LacksRunningMember(desired, observed, action.Target)
+                ? null
+                : "it admits a machine that has not joined",
+            { Phase: PhaseIds.FirewallCleanup } => null,
+            { Phase: PhaseIds.FirewallRules } when ChangesMode => "it belongs to the change of the policy mode",
+            { Phase: PhaseIds.Cilium or PhaseIds.Policies or PhaseIds.FirewallRules or PhaseIds.Agents }
+                when observed.Cluster.SwitchedToAudit.Count > 0 => "policies were switched off with 'slipway policy audit'",
             { Phase: PhaseIds.Cilium } => FindCiliumObstacle(),
             { Phase: PhaseIds.Policies } => FindPolicyObstacle(),
             { Phase: PhaseIds.Taints } => FindTaintObstacle(FindNode(action.Target)),
@@ -154,7 +159,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     private string? FindNodeObstacle(PlannedAction action, NodeSpec node)
     {
         var seen = observed.Nodes[node.Name];
-        var wanted = ConfigPlanner.Wanted(desired, node, seen);
+        var wanted = ConfigPlanner.Wanted(desired, node, observed);
         if (Disturbs(action) && observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false })
         {
             return $"someone cordoned {node.Name}";

@@ -28,7 +28,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         bool goesOn
     )
     {
-        var planner = new LeavingPlanner(departures, desired, before, observed);
+        var departed = ListDepartedAddresses(departures, before, observed);
+        var planner = new LeavingPlanner(departures, desired with { DepartedAddresses = departed }, before, observed);
         var followUp = goesOn ? planner.PlanFollowUp() : FollowUp.None;
         var plan = new Plan(planner.PlanActions(followUp), planner.FindWarnings(followUp));
         var refusal = planner.FindDepartureRefusal();
@@ -37,7 +38,24 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             refusal ??= planner.FindReinstallRefusal(followUp);
         }
 
-        return new LeavingPlan(plan, refusal) { MustBeOff = planner.MustBeOff };
+        return new LeavingPlan(plan, refusal) { MustBeOff = planner.MustBeOff, DepartedAddresses = departed };
+    }
+
+    /// <inheritdoc cref="DesiredState.DepartedAddresses"/>
+    internal IReadOnlyList<string> DepartedAddresses { get; private init; } = [];
+
+    private static List<string> ListDepartedAddresses(IReadOnlyList<Departure> departures, DesiredState before, ObservedState observed)
+    {
+        var gone = departures.Where(departure => departure.IsRemoved || departure.IsDead).ToList();
+        var inSpec = before.Spec.Nodes.IntersectBy(gone.Select(departure => departure.Node.Name), node => node.Name);
+        var recorded =
+            from departure in gone
+            let state = new DepartureState(departure, observed)
+            select MemberAddresses.Create(
+                [.. state.RegisteredNode?.InternalAddresses ?? [], .. state.EtcdMember?.PeerAddresses ?? []],
+                false
+            );
+        return [.. MemberAddresses.Combine(recorded.Append(new LiveMembers(before, observed).FindAddresses(inSpec))).Nodes];
     }
 
     /// <summary>The validator nodes whose old machine an operator must have powered off. The plan warns about each.</summary>
@@ -68,7 +86,11 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
         public FollowUp PlanFollowUp()
         {
-            var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
+            var pending = Planner
+                .Plan(before, observed)
+                .Actions.Where(action => !PhaseIds.IsOfAddresses(action.Phase))
+                .Select(action => action.TargetKey)
+                .ToHashSet();
             pending.ExceptWith(departures.SelectMany(departure => departure.ResumedTargets));
 
             // This run is limited to some nodes, and such a run restarts no validator.
@@ -88,7 +110,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         private IEnumerable<PlannedAction> PlanFirewalls(List<PlannedAction> included)
         {
             var scope = included.Select(action => action.TargetKey).Concat(_returning).ToHashSet();
-            var actions = _returning.Count > 0 ? FirewallPlanner.Plan(desired with { Scope = scope }, _predicted) : [];
+            var actions = FirewallPlanner.PlanAdmissions(desired with { Scope = scope }, _predicted);
             return actions.Select(action => action with { Phase = PhaseIds.Firewalls });
         }
 
@@ -169,7 +191,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         {
             var isReturningNode = _returning.Contains(action.TargetKey);
             var hadNoPendingChange = !pendingTargets.Contains(action.TargetKey);
-            return isReturningNode || hadNoPendingChange || IsAccessChangeOfThisRun(action);
+            return isReturningNode || hadNoPendingChange || action.Phase == PhaseIds.FirewallCleanup || IsAccessChangeOfThisRun(action);
         }
 
         private bool IsAccessChangeOfThisRun(PlannedAction action)

@@ -19,7 +19,7 @@ internal static class ReinstallRules
             return action;
         }
 
-        var wanted = ConfigPlanner.Wanted(desired, desired.Spec.Nodes.First(node => node.Name == seen.Name), seen);
+        var wanted = ConfigPlanner.Wanted(desired, desired.Spec.Nodes.First(node => node.Name == seen.Name), observed);
         if (ConfigPlanner.Start(seen, wanted) is not { } live)
         {
             return action;

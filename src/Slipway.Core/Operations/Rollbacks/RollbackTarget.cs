@@ -119,8 +119,8 @@ internal static class RollbackTarget
         expression?.Split('"') is ["disk.serial == " or "disk.wwid == ", var mark, ..] ? mark : null;
 
     /// <summary>
-    /// Returns the previous config, with two exceptions. After a Kubernetes minor upgrade the current images stay, because an older version
-    /// cannot read the newer data. The firewall stays open to nodes that have joined since.
+    /// Returns the previous config. After a Kubernetes minor upgrade the current images stay, because an older version cannot read the newer
+    /// data.
     /// </summary>
     private static Sensitive RestoreConfig(ClusterSpec spec, NodeSpec node, ObservedState seen, FormerState former)
     {
@@ -135,7 +135,7 @@ internal static class RollbackTarget
             config = new Sensitive(KubernetesImages.Replace(config.Reveal(), KubernetesImages.Compare(config.Reveal(), live.Reveal())));
         }
 
-        return FirewallPlanner.Open(config, live, spec.Nodes) ?? config;
+        return config;
     }
 
     /// <summary>True if the node's previous config has a Kubernetes minor version that cannot be restored.</summary>

@@ -28,7 +28,6 @@ public static class Planner
         EndpointRefusals.Warnings,
         PolicyRefusals.Warnings,
         ValidatorPortRefusals.Warnings,
-        FirewallRefusals.Warnings,
         MtuRefusals.Warnings,
         LostServerWarnings.Find,
         ConfigWarnings.Find,
@@ -57,7 +56,7 @@ public static class Planner
     {
         var trusted = WrongMachines.Exclude(desired, observed);
         var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, trusted.Cluster).Distinct().ToList() : [];
-        List<PlannedAction> actions = [.. UpPhases.Phases.SelectMany(phase => phase.Plan(desired, trusted))];
+        List<PlannedAction> actions = PlanPhases(desired, desired, trusted);
         List<PlanWarning> conditionWarnings =
         [
             .. SkippedNodes.Warnings(desired, trusted),
@@ -76,7 +75,7 @@ public static class Planner
             // Deferred changes are still pending, so they stay in the plan. Plan again with the deferral, because deferred nodes must still
             // open their firewalls to the other nodes.
             var narrowed = desired with { Deferral = deferral };
-            actions = [.. UpPhases.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, trusted))];
+            actions = PlanPhases(desired, narrowed, trusted);
             warnings.Add(DeferralRule.Warning(deferral, actions));
         }
 
@@ -89,6 +88,30 @@ public static class Planner
             LeftoverAdvice = leftovers,
             Edits = trusted.Cluster.ReleaseDrift.Edits,
         };
+    }
+
+    /// <summary>Plans each phase for the firewalls that the earlier phases leave, so that no change of a firewall is planned twice.</summary>
+    /// <param name="narrowed">The desired state for the phases that reach nodes outside the run's scope.</param>
+    private static List<PlannedAction> PlanPhases(DesiredState desired, DesiredState narrowed, ObservedState observed)
+    {
+        List<PlannedAction> actions = [];
+        foreach (var phase in UpPhases.Phases)
+        {
+            var state = phase.ReachesOthers ? narrowed : desired;
+            var planned = phase.Plan(state, observed);
+            actions.AddRange(planned);
+            if (planned.Count > 0 && phase.Id is PhaseIds.Firewalls or PhaseIds.FirewallRules)
+            {
+                var changes =
+                    phase.Id == PhaseIds.Firewalls ? FirewallPlanner.Admit(state, observed) : FirewallPlanner.ReplaceRules(state, observed);
+                observed = FirewallPlanner.Predict(
+                    observed,
+                    changes.IntersectBy(planned.Select(action => action.Target), change => change.Node.Name)
+                );
+            }
+        }
+
+        return actions;
     }
 
     /// <summary>Drops changes that an earlier phase already makes.</summary>

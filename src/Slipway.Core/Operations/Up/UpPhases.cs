@@ -41,7 +41,11 @@ internal static class UpPhases
         new(PhaseIds.Installers, InstallerPhase.Title, InstallerPlanner.Plan, InstallerPhase.For) { ReachesOthers = true },
         new(PhaseIds.Secrets, "Secrets", SecretsPlanner.Plan, SecretsPhase.For),
         new(PhaseIds.ApiServers, "Repair API servers that do not start", KubernetesPlanner.PlanRepairs, KubernetesPhase.ForRepairs),
-        new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, FirewallsPhase.For) { ReachesOthers = true },
+        new(PhaseIds.Firewalls, "Admit the nodes in all firewalls", FirewallPlanner.PlanAdmissions, FirewallsPhase.ForAdmissions)
+        {
+            ReachesOthers = true,
+        },
+        new(PhaseIds.FirewallRules, "Change firewall rules", FirewallPlanner.PlanRules, FirewallsPhase.ForRules),
         new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, RegistrationPhase.For),
         new(PhaseIds.Cni, "Install Cilium before any reboot", PlanCni, run => CniPhase.For(run, () => ThrowIfHarmful(run))),
         new(PhaseIds.ValidatorSettings, "Change the settings of validators", ValidatorPlanner.Update, run =>
@@ -72,7 +76,12 @@ internal static class UpPhases
         new(PhaseIds.Taints, "Taints of workers", TaintPlanner.Plan, TaintsPhase.For),
         new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run => CiliumPhase.For(run, () => ThrowIfHarmful(run))),
         new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
+        new(PhaseIds.FirewallCleanup, "Close the firewalls to vacant addresses", FirewallPlanner.PlanCleanup, FirewallsPhase.ForCleanup)
+        {
+            ReachesOthers = true,
+        },
         new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),
+        new(PhaseIds.Agents, EnforcementPhase.Title, EnforcementPlanner.Plan, EnforcementPhase.For),
         new(PhaseIds.Keys, "Store the keys of validators", IdentitySecrets.Plan, run =>
             IdentitySecretsPhase.For(run, () =>
                 HarmfulChangesCheck.ThrowIfAny([.. IdentitySecrets.FindRefusals(run.Wanted, run.Facts.Snapshot())])
@@ -112,7 +121,12 @@ internal static class UpPhases
     /// <summary>Creates a gatherer for the facts that the planners of all phases need.</summary>
     public static FactGatherer Gatherer(RunContext run) =>
         // The sequence must stay lazy: creating the last phase calls this method again.
-        FactGatherer.For(run, FirewallPlanner.Others(run.Wanted), Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
+        FactGatherer.For(
+            run,
+            FirewallPlanner.Others(run.Wanted),
+            Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>(),
+            VacantAddresses.For(run).ObserveAsync
+        );
 
     private static void ThrowIfHarmful(RunContext run) => HarmfulChangesCheck.ThrowIfAny(run.Wanted, run.Facts);
 

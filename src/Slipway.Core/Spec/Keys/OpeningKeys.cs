@@ -53,6 +53,20 @@ internal static class OpeningKeys
                 "Allowed sources: CIDRs, IP addresses, operators (network.operatorCIDRs), nodes, cluster (nodes and pods) or everybody. "
                     + "If the entry is named after a preset, the default is the preset's sources.",
                 (opening, sources) => opening with { From = sources }
+            )
+            .Key(
+                "to",
+                List(
+                    Choice(
+                        ("validators", OpeningTarget.Validators),
+                        ("workers", OpeningTarget.Workers),
+                        ("controlPlanes", OpeningTarget.ControlPlanes)
+                    ),
+                    least: 1
+                ),
+                "The nodes that open the ports.",
+                opening => opening.To,
+                (opening, nodes) => opening with { To = nodes }
             );
 
     private static string? PortsHint(string text)

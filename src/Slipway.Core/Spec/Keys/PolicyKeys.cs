@@ -27,11 +27,10 @@ internal static class PolicyKeys
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' ingress firewall, which protects a node as soon as it boots, before Cilium has loaded its network policies. With "
-                    + "true, all nodes get the firewall, even in audit mode. With false, no node gets it. If you omit the key, only "
-                    + "validator workers without an IPv6 address get the firewall, and only while the network policies are enforced. The "
-                    + "firewall requires network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If "
-                    + "these requirements are not met, true is an error, and an omitted key leaves the firewall off with a warning.",
+                "Talos' ingress firewall, which protects a node as soon as it boots. If you omit the key, every node closes its internal ports "
+                    + "and drops denyCIDRs, and validator workers also block all other ports while the network policies are enforced. "
+                    + "With true, all nodes block, even in audit mode; that requires network.operatorCIDRs, and an IP address for every "
+                    + "node. With false, no node has a firewall, and a validator's RPC listens only on 127.0.0.1.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
@@ -61,7 +60,7 @@ internal static class PolicyKeys
             .Key(
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
-                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and Talos' "
+                "Additional ports to open, as named entries. Each entry applies to the network policies and Talos' "
                     + "firewall. The XDP filter treats the addresses and networks in 'from' as known senders, except for networks larger "
                     + "than a /8. Slipway checks an entry with such a network as if it were open to everybody. The private range "
                     + "fc00::/7 is exempt from this size limit. An entry named doublezero, exporter, geyser or relayer is a preset, which "

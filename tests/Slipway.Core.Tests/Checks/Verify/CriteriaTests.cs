@@ -26,7 +26,7 @@ public sealed partial class CriteriaTests
             {
                 Pending = Told(new Plan([], []) { Problems = [new(PhaseIds.Etcd, "3 members", "cp2", "2 members")] }),
             },
-        ["cluster.converged: change"] = all => all with { Pending = Told(Core.Policies.Effects.EnforcementStop.Plan) },
+        ["cluster.converged: change"] = all => all with { Pending = Told(new Plan([Core.Policies.EnforcementPlanner.Restart], [])) },
         ["cluster.converged: leftover"] = all => all with { Pending = Told(new Plan([], []) { Leftovers = ["w9 is not in the spec"] }) },
         ["cilium.installed: release"] = all => all with { Release = Told(all.Release.Value! with { Status = "failed" }) },
         ["cilium.installed: pods"] = all =>

@@ -105,7 +105,7 @@ public sealed class FilterProtectionTests
         var desired = Desired(xdp);
         var seen = Observe(version, "mode: observe").Nodes["v1"];
 
-        var config = ConfigPlanner.Wanted(desired, desired.Spec.Nodes[^1], seen);
+        var config = ConfigPlanner.Wanted(desired, desired.Spec.Nodes[^1], seen, desired.Configs[desired.Spec.Nodes[^1].Name]);
 
         Assert.Equal(changes, ConfigDiff.Between(seen.Config!.Reveal(), config.Reveal()).Count > 0);
     }

@@ -60,7 +60,7 @@ public sealed class OperationRunnerTests : RunTestBase
 
         Assert.Contains("another run holds", (await RefusedAsync(new YesApprover(), reset)).Message, StringComparison.Ordinal);
         Assert.False((await Fake.Operations().PlanAsync(reset, Cancel)).Plan.IsEmpty);
-        Assert.Equal(Fake.Nodes.Count, (await AuditSwitch.RunAsync(Fake.Operations(), Cancel)).Nodes.Count);
+        Assert.Equal(Fake.Nodes.Count, (await new AuditSwitch(Fake.Operations(), edit: null).RunAsync(Cancel)).Nodes.Count);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class OperationRunnerTests : RunTestBase
         File.SetUnixFileMode(Fake.Folder.Path, File.GetUnixFileMode(Fake.Folder.Path) | UnixFileMode.OtherWrite);
         var warnings = new List<string>();
 
-        var stopped = await AuditSwitch.RunAsync(Fake.Operations() with { Warn = warnings.Add }, Cancel);
+        var stopped = await new AuditSwitch(Fake.Operations() with { Warn = warnings.Add }, edit: null).RunAsync(Cancel);
 
         Assert.Equal((Fake.Nodes.Count, 1), (stopped.Nodes.Count, Runs));
         Assert.StartsWith("this change is not in the journal", Assert.Single(warnings), StringComparison.Ordinal);
@@ -126,7 +126,7 @@ public sealed class OperationRunnerTests : RunTestBase
         }
 
         // A change without the lock does not hide it.
-        await AuditSwitch.RunAsync(operations, Cancel);
+        await new AuditSwitch(operations, edit: null).RunAsync(Cancel);
         Assert.NotEmpty((await operations.RunAsync(nothing, Cancel)).Phases);
         Assert.Equal(["the last run was interrupted during: w1: reboot; continuing from the current state"], notes);
     }

@@ -30,24 +30,24 @@ internal static class FirewallSpecs
         };
     }
 
-    public static DesiredState Desired(ClusterSpec spec) =>
+    public static DesiredState Desired(ClusterSpec spec, params string[] patches) =>
         Sample.Desired() with
         {
             Spec = spec,
             Policies = PolicySet.For(spec),
-            Configs = spec.Nodes.ToDictionary(node => node.Name, node => new Sensitive(Render(spec, node))),
+            Configs = spec.Nodes.ToDictionary(node => node.Name, node => new Sensitive(Render(spec, node, patches))),
         };
 
-    public static string Render(ClusterSpec spec, NodeSpec node) =>
-        new Rendered(
-            NodeRenderer.Render(
-                new RenderRequest
-                {
-                    Spec = spec,
-                    Node = node,
-                    Secrets = TestSecrets.Bundle,
-                    CiliumValues = [],
-                }
-            )
-        ).Text;
+    public static string Render(ClusterSpec spec, NodeSpec node, params string[] patches) =>
+        new Rendered(NodeRenderer.Render(Request(spec, node, patches))).Text;
+
+    public static RenderRequest Request(ClusterSpec spec, NodeSpec node, params string[] patches) =>
+        new()
+        {
+            Spec = spec,
+            Node = node,
+            Secrets = TestSecrets.Bundle,
+            CiliumValues = [],
+            Patches = [.. patches.Select(patch => new PatchSource("patch", patch))],
+        };
 }

@@ -276,7 +276,7 @@ public sealed class RepairRestraintTests : DaemonTestBase
     public async Task An_emergency_switch_from_another_checkout_holds_the_daemon()
     {
         await StartAsync(DaemonPolicy.Repair);
-        await AuditSwitch.RunAsync(Colleague(Spec), Cancel);
+        await new AuditSwitch(Colleague(Spec), edit: null).RunAsync(Cancel);
         Edit("w1");
 
         Assert.False(await SettleAsync());

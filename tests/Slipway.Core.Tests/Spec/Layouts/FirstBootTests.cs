@@ -119,7 +119,7 @@ public sealed class FirstBootTests
         var action = Assert.Single(ConfigPlanner.ControlPlanes(desired, Observe(seen)));
 
         Assert.StartsWith("machine.nodeLabels", Assert.Single(action.Changes).Path, StringComparison.Ordinal);
-        Assert.Equal(previous, InstallImages.In(ConfigPlanner.Wanted(desired, node, seen)));
+        Assert.Equal(previous, InstallImages.In(ConfigPlanner.Wanted(desired, node, seen, desired.Configs[node.Name])));
     }
 
     [Theory]

@@ -1,5 +1,4 @@
 using Slipway.Cli;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -85,10 +84,10 @@ public sealed class HostedNetworkTests
     {
         using var folder = new CommandFolder(Patched);
 
-        var firewall = FirewallAccess.Read(SpecReader.Read("cluster.yaml", Patched).Spec!, await RenderAsync(folder, "cp1"))!;
-        Assert.True(firewall.Admits("10.7.0.12/32", "tcp", new PortRange(2379, 2380)));
-        Assert.False(firewall.Admits("10.7.0.21/32", "tcp", new PortRange(2379, 2380)));
-        Assert.True(firewall.Admits("10.7.0.21/32", "tcp", new PortRange(4240, 4240)));
+        var firewall = FirewallChain.Read(SpecReader.Read("cluster.yaml", Patched).Spec!, new(await RenderAsync(folder, "cp1")));
+        Assert.True(firewall.Admits("tcp", 2380, "10.7.0.12/32"));
+        Assert.False(firewall.Admits("tcp", 2380, "10.7.0.21/32"));
+        Assert.True(firewall.Admits("tcp", 4240, "10.7.0.21/32"));
         Assert.Matches("\"clusterNodes\": \\[\\s*\"10.7.0.11/32\",\\s*\"10.7.0.12/32\"", await RenderAsync(folder, "w1"));
 
         File.Delete(folder.At("secrets.yaml"));

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Layouts;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
@@ -27,7 +26,7 @@ public sealed class PortOpeningTests
         var spec = SpecReader.Read("cluster.yaml", text).Spec!;
         var render = await folder.Run("config", "render", "--node", "w1");
         Assert.True(render.ExitCode == 0, render.Error);
-        var (firewall, policies) = (FirewallAccess.Read(spec, render.Out)!, new PolicySimulation(PolicySet.For(spec)));
+        var (firewall, policies) = (FirewallChain.Read(spec, new(render.Out)), new PolicySimulation(PolicySet.For(spec)));
         (string Address, NetworkEnd End)[] senders =
         [
             .. ((string[])[Stranger, "203.0.113.7", "192.0.2.7", "169.254.0.1"]).Select(one =>
@@ -59,7 +58,7 @@ public sealed class PortOpeningTests
             var byCilium = senders.Where(one =>
                 policies.Judge(one.End, ClusterEnds.Node(spec.Nodes[1]), port, transport).Outcome == PolicyOutcome.Allowed
             );
-            var byTalos = senders.Where(one => firewall.Admits($"{one.Address}/32", $"{transport}", new PortRange(port, port)));
+            var byTalos = senders.Where(one => firewall.Admits($"{transport}", port, $"{one.Address}/32"));
             Assert.Equal(expected, string.Join(' ', byCilium.Select(one => one.Address)));
             Assert.Equal(expected, string.Join(' ', byTalos.Select(one => one.Address)));
         }

@@ -139,7 +139,7 @@ internal sealed class NodesConnected(
     }
 
     private static bool MayBreakConnectivity(PlannedAction action) =>
-        action.Phase is PhaseIds.Cni or PhaseIds.Cilium or PhaseIds.Policies or PhaseIds.Firewalls
+        action.Phase is PhaseIds.Cni or PhaseIds.Cilium or PhaseIds.Policies or PhaseIds.Firewalls or PhaseIds.FirewallRules
         || action.Cost != ActionCost.Live
         || action.Trial is not null
         || action.Risks.HasFlag(Risks.Network);

@@ -3,7 +3,6 @@ using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Policies.Effects;
-using Slipway.Core.Refusals;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -41,13 +40,12 @@ internal static class KeylessCheck
         var conditions = observed.Cluster.ApiReady ? ListConditions(run, observed).ToList() : [];
         var unmet = await Task.WhenAll(conditions.Select(one => OneShotVerifier.CheckAsync(one.Phase, one.Condition, cancellationToken)));
         var leftovers = Leftovers.Describe(desired.Spec, observed.Cluster).Distinct().ToList();
-        var pending = new Plan([.. PolicyPlanner.Plan(desired, observed).Select(action => action with { Phase = PhaseIds.Policies })], [])
+        var phases = UpPhases.Phases.Where(phase => phase.Id is PhaseIds.Policies or PhaseIds.Agents);
+        var pending = new Plan([.. phases.SelectMany(phase => phase.Plan(desired, observed))], [])
         {
             Unknown = [.. UnknownParts.Find(desired, observed).Where(part => !IsUnreadConfig(part))],
             Problems = [.. unmet.OfType<UnmetVerification>()],
             LeftoverAdvice = leftovers,
-            // Only this refusal can be evaluated without the machine configs.
-            Refusals = PolicyRefusals.FindAuditOverride(desired, observed) is { } refusal ? [refusal] : [],
         };
         return ClusterStatus.From(run, observed, pending) with
         {

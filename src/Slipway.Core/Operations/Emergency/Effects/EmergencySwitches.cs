@@ -2,58 +2,8 @@ using System.ComponentModel;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
-using Slipway.Core.Policies.Effects;
-using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
-
-/// <summary>
-/// Implements 'slipway policy audit', which stops enforcement when network policies drop wanted traffic. It needs only the Kubernetes API.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AuditSwitch
-{
-    /// <summary>Switches all nodes to audit mode, even if that exposes a validator's RPC.</summary>
-    public static Task<StoppedEnforcement> RunAsync(OperationRunner runner, CancellationToken cancellationToken) =>
-        RunAsync(runner, [], cancellationToken);
-
-    /// <param name="unguarded">
-    /// The nodes without Talos' firewall. Such a node is not switched if its validator's RPC listens on all addresses.
-    /// </param>
-    public static Task<StoppedEnforcement> RunAsync(
-        OperationRunner runner,
-        IReadOnlyList<NodeSpec> unguarded,
-        CancellationToken cancellationToken
-    ) =>
-        runner.RunUnlockedAsync(
-            new Proposal(EnforcementStop.Plan, new RunPhases { Work = new("policy audit") }),
-            async run => await EnforcementStop.RunAsync(run, await FindOpenRpcAsync(run, unguarded, cancellationToken), cancellationToken),
-            cancellationToken
-        );
-
-    /// <summary>
-    /// Lists the nodes whose validator's RPC listens on all addresses. A read failure is only a warning, because it must not block the
-    /// switch to audit mode.
-    /// </summary>
-    private static async Task<IReadOnlyList<string>> FindOpenRpcAsync(
-        RunContext run,
-        IReadOnlyList<NodeSpec> nodes,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            var sets = nodes.Count == 0 ? [] : await run.Kubernetes.ValidatorsAsync(cancellationToken);
-            var ports = await ValidatorFacts.ReadPortsAsync(run.Kubernetes, nodes, sets, cancellationToken);
-            return [.. ports.Where(one => one.OpenRpc is not null).Select(one => one.Node).Distinct()];
-        }
-        catch (SlipwayException error)
-        {
-            run.Log.Notice($"could not check where the validators' RPC listens: {error.Message}", warning: true);
-            return [];
-        }
-    }
-}
 
 /// <summary>
 /// Implements 'slipway xdp mode observe' and 'off', for when the XDP filter drops wanted traffic. Both need only the Talos API: they

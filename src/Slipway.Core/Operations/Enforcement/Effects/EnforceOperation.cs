@@ -1,80 +1,71 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Evidence;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Policies.Effects;
 
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// 'slipway policy enforce': runs 'up' with policies.audit set to false, after the <see cref="EnforcePhases"/>. It needs all of 'up',
-/// because that key also enables Talos' firewall and moves the validators' RPC off the loopback address.
+/// 'slipway policy enforce': runs 'up' with enforced policies in the spec. It tests them first, so a failed trial changes neither the spec
+/// nor the cluster.
 /// </summary>
 internal static class EnforceOperation
 {
-    private const int MaxListedChanges = 3;
+    private const int MaxListed = 3;
 
     /// <summary>Creates the spec edit. The runner's desired state must be built from the edited text.</summary>
     /// <returns>Null if the spec already enforces policies.</returns>
-    /// <exception cref="BadInputException">The spec has errors, disables policies, or cannot be edited.</exception>
+    /// <exception cref="BadInputException">The spec has errors, or cannot be edited.</exception>
     public static SpecEdit? CreateEdit(SpecSource source)
     {
         var policies = source.Read(source.Text).Policies;
-        if (!policies.Enabled)
-        {
-            throw CreateSpecError(
-                source,
-                "policies.enabled is false, so there are no network policies to enforce",
-                "set policies.enabled: true and policies.audit: true, run 'slipway up', and then run 'slipway policy enforce'"
-            );
-        }
-
-        if (!policies.Audit)
+        string?[] settings = [policies.Enabled ? null : "policies.enabled: true", policies.Audit ? "policies.audit: false" : null];
+        if (string.Join(" and ", settings.OfType<string>()) is not { Length: > 0 } changes)
         {
             return null;
         }
 
-        return source.Edit(SpecText.WithEnforcedPolicies(source.File, source.Text), "set policies.audit: false")
+        var text = SpecText.WithPolicyFlag(source.File, source.Text, "audit", false);
+        if (text is not null && !policies.Enabled)
+        {
+            text = SpecText.WithPolicyFlag(source.File, text, "enabled", true);
+        }
+
+        return source.Edit(text, $"set {changes}")
             ?? throw CreateSpecError(
                 source,
-                "policies.audit cannot be changed automatically in this spec",
-                "set policies.audit: false yourself, and run the command again"
+                "the policy mode cannot be changed automatically in this spec",
+                $"set {changes} yourself, and run the command again"
             );
     }
 
     public static Operation Create(SpecSource source, SpecEdit? edit) =>
-        async (readOnly, cancellationToken) =>
+        async (run, cancellationToken) =>
         {
-            if (CiliumPlanner.IsAudit(readOnly.Desired.CiliumValues))
+            if (CiliumPlanner.IsAudit(run.Desired.CiliumValues))
             {
                 throw CreateSpecError(source, "cilium.values keeps Cilium in audit mode", "remove policyAuditMode from cilium.values");
             }
 
-            // Enforcement must first be tested on a validator node. Otherwise a node that later gets a validator profile would enforce
-            // untested policies.
-            if (edit is not null && HostPolicyNodes.Find(readOnly.Desired).Count == 0)
-            {
-                var profile = ValidatorNodes.SuggestProfile(readOnly.Desired.Spec);
-                throw CreateSpecError(
-                    source,
-                    $"{PolicySet.NoValidatorNode}, and enforcement cannot be tested",
-                    $"give a worker 'profile: {profile}', run 'slipway up', and then run 'slipway policy enforce'"
-                );
-            }
-
-            var run = readOnly.For(readOnly.Desired with { EndsAuditSwitch = true });
             var up = await UpOperation.Create()(run, cancellationToken);
             var observed = run.Facts.Snapshot();
-            await ThrowIfOtherChangesAsync(source, up.Plan, observed);
-            var added = await EnforcePhases.CreateAsync(run, edit, cancellationToken);
-            var checks = up.Phases.All.TakeWhile(phase => phase.Planner is null).ToList();
+            ThrowIfOtherChanges(run.Desired, up.Plan, observed);
+
+            var phases = await AddPhasesAsync(run, up.Phases.All, edit, cancellationToken);
             return up with
             {
-                Desired = run.Desired,
-
-                // Suggest 'policy audit' instead of a rollback. A rollback is refused, because it would stop enforcement while a restarted
-                // validator's RPC listens on all addresses.
-                WayBack = run.Desired.Spec.Validators.Count > 0 ? "to stop enforcement: slipway policy audit" : null,
-                Plan = up.Plan with { Actions = [.. added.SelectMany(phase => phase.Plan(run.Desired, observed)), .. up.Plan.Actions] },
-                Phases = new RunPhases([.. checks, .. added, .. up.Phases.All.Skip(checks.Count)])
+                WayBack = "to stop enforcement: slipway policy audit",
+                Plan = up.Plan with
+                {
+                    Actions =
+                    [
+                        .. phases.SelectMany(phase =>
+                            up.Phases.All.Contains(phase)
+                                ? up.Plan.Actions.Where(action => action.Phase == phase.Id)
+                                : phase.Plan(run.Desired, observed)
+                        ),
+                    ],
+                },
+                Phases = new RunPhases(phases)
                 {
                     IsUp = true,
                     Work = new("policy enforce") { AppliesSpec = true },
@@ -83,44 +74,106 @@ internal static class EnforceOperation
             };
         };
 
-    /// <summary>Refuses changes that would also be pending in audit mode, because those are unrelated to enforcement.</summary>
-    private static async Task ThrowIfOtherChangesAsync(SpecSource source, Plan plan, ObservedState observed)
+    /// <summary>Adds the trial and the edit of the spec to the phases of 'up'.</summary>
+    internal static async Task<List<PhaseDefinition>> AddPhasesAsync(
+        RunContext readOnly,
+        IReadOnlyList<PhaseDefinition> up,
+        SpecEdit? edit,
+        CancellationToken cancellationToken
+    )
     {
-        var spec = source.Read(source.Text);
-        var audited = await source.Build(spec with { Policies = spec.Policies with { Audit = true } });
-        var unrelated = Planner
-            .Plan(audited, observed)
-            .Actions.Where(action => action.Phase != PhaseIds.Access)
-            .Where(action => plan.Actions.Any(planned => planned.Phase == action.Phase && planned.TargetKey == action.TargetKey))
-            .ToList();
-        if (unrelated.Count == 0)
+        var release = readOnly.Facts.Cluster.Release
+            ?? throw EnforcementPhase.CreateUnknownModeError("the Cilium release could not be read");
+        var enforcement = EnforcementPhase.For(readOnly);
+        var auditing = await enforcement.FindAuditingAsync(cancellationToken);
+        var isReleaseInAudit = CiliumPlanner.IsAudit(release.Values);
+        var hasPolicies = readOnly.Facts.Cluster.Objects.Keys.Any(PolicySet.IsPolicy);
+        var isFirstHostPolicy = !hasPolicies && enforcement.Guarded.Count > 0;
+
+        List<PhaseDefinition> phases = [.. up];
+        var start = phases.FindIndex(phase => phase.Planner is not null);
+        if (edit is not null)
         {
-            return;
+            phases.Insert(start, DeparturePhases.WriteSpec(edit));
         }
 
-        var isSwitchedToAudit = !spec.Policies.Audit && observed.Cluster.SwitchedToAudit.Count > 0;
-        var apply = isSwitchedToAudit ? SuggestApplyDuringAudit(spec, unrelated) : "apply the changes with 'slipway up'";
-        throw new SlipwayException(FailureReason.Unsafe, "policies were not enforced, because other changes are pending")
+        // The run tests again when it has changed the firewall and the policies.
+        if (hasPolicies && enforcement.Guarded.FindAll(node => isReleaseInAudit || auditing.Contains(node)) is [_, ..] tested)
         {
-            Expected = "a cluster that matches its spec, apart from policies.audit",
-            Found = ShortList.Sentences([.. unrelated.Select(action => $"{action.Target}: {action.Summary}")], MaxListedChanges),
-            Hint = $"{apply}, and then run 'slipway policy enforce' again",
-        };
+            phases.Insert(start, CreateTrial(tested));
+        }
+
+        // If the Helm release is in audit mode, its upgrade tests the policies and restarts the agents.
+        if (!isReleaseInAudit && isFirstHostPolicy)
+        {
+            phases.Insert(phases.FindIndex(phase => phase.Id == PhaseIds.Policies), CreateHostAudit());
+        }
+
+        // 'up' asks only the agents with a host policy for their mode.
+        if (!isReleaseInAudit && (isFirstHostPolicy || auditing.Count > 0))
+        {
+            var restart = phases.FindIndex(phase => phase.Id == PhaseIds.Agents);
+            phases[restart] = phases[restart] with { Planner = (_, _) => [EnforcementPlanner.Restart] };
+        }
+
+        return phases;
     }
 
-    /// <summary>
-    /// Suggests how to apply pending changes while 'policy audit' is in effect. In that state, 'up' accepts a spec that enforces policies
-    /// only with --node.
-    /// </summary>
-    private static string SuggestApplyDuringAudit(ClusterSpec spec, List<PlannedAction> changes)
+    /// <summary>Refuses changes that concern neither the network policies nor the firewall, such as a reboot or a validator's restart.</summary>
+    private static void ThrowIfOtherChanges(DesiredState desired, Plan plan, ObservedState observed)
     {
-        var targets = changes.Select(action => action.Target).Distinct().ToList();
-        var areNodes = targets.TrueForAll(target => spec.Nodes.Any(node => node.Name == target));
-        return areNodes
-            ? $"apply the changes with '{AdvisedCommand.UpNode(string.Join(',', targets))}'"
-            : "set policies.audit: true, apply the changes with 'slipway up'";
+        var unrelated = plan
+            .Actions.Where(action =>
+                action.Phase is not (PhaseIds.Access or PhaseIds.FirewallRules or PhaseIds.Policies or PhaseIds.Agents)
+            )
+            .Where(action => !PhaseIds.IsOfAddresses(action.Phase))
+            .Where(action => action.Phase != PhaseIds.Cilium || !CiliumPlanner.DiffersOnlyInPolicyMode(desired, observed.Cluster))
+            .ToList();
+        if (unrelated.Count > 0)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, "policies were not enforced, because other changes are pending")
+            {
+                Expected = "a cluster that matches its spec, apart from the network policies and the firewall",
+                Found = ShortList.Sentences([.. unrelated.Select(action => $"{action.Target}: {action.Summary}")], MaxListed),
+                Hint = "apply the changes with 'slipway up', and then run 'slipway policy enforce' again",
+            };
+        }
     }
+
+    private static PhaseDefinition CreateTrial(List<NodeSpec> nodes)
+    {
+        var names = ShortList.Names(nodes.ConvertAll(node => node.Name), 5);
+        var action = PlannedAction.Execute(CiliumPlanner.Target, $"test enforced policies on {names}") with
+        {
+            TargetKind = TargetKind.Release,
+            Consequences = ["if a node becomes unreachable, it reverts to audit mode within a minute, and nothing else is changed"],
+        };
+        return CreatePhase("policy-trial", "Test enforced policies", action, (run, token) =>
+            EnforcementTrial.For(run).RunAsync(nodes, token)
+        );
+    }
+
+    private static PhaseDefinition CreateHostAudit()
+    {
+        var action = PlannedAction.Execute(CiliumPlanner.Target, "keep the validator nodes' host policy in audit mode until it is tested");
+        return CreatePhase("host-audit", "Prepare the first host policy", action.On(TargetKind.Release), (run, token) =>
+            EnforcementPhase.For(run).AuditHostsAsync(token)
+        );
+    }
+
+    private static PhaseDefinition CreatePhase(
+        string id,
+        string title,
+        PlannedAction action,
+        Func<RunContext, CancellationToken, Task> apply
+    ) => new(id, title, (_, _) => [action], run => new SingleActionPhase(run.Effects, token => apply(run, token)));
 
     private static BadInputException CreateSpecError(SpecSource source, string message, string hint) =>
         new([Diagnostic.ForFile(source.File, message, null, hint)]);
+
+    private sealed class SingleActionPhase(EffectRecorder effects, Func<CancellationToken, Task> apply) : Phase
+    {
+        public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+            effects.EffectAsync(actions.Single(), () => apply(cancellationToken));
+    }
 }

@@ -40,7 +40,7 @@ internal static class LeavingProposals
         }
 
         var planWithSpecEdit = leaving.Complete(plan.Plan);
-        var proposal = ProposeRun(current, after, leaving, planWithSpecEdit, plan.Refusal);
+        var proposal = ProposeRun(current, after, leaving, plan with { Plan = planWithSpecEdit });
         return WithReinstallPreview(proposal, after, leaving) with { Unconfirmed = unconfirmed };
     }
 
@@ -94,11 +94,12 @@ internal static class LeavingProposals
         return leaving.FindValidatorsAsync(after, cancellationToken);
     }
 
-    private static Proposal ProposeRun(RunContext current, RunContext after, LeavingRun leaving, Plan plan, ChangeRefusal? planRefusal)
+    private static Proposal ProposeRun(RunContext current, RunContext after, LeavingRun leaving, LeavingPlan planned)
     {
+        var (plan, planRefusal) = planned;
         var specBefore = current.Desired.Spec;
         var staleFingerprints = StaleFingerprints.Find(leaving.Departures, plan);
-        var desiredAfter = staleFingerprints.RemoveFrom(after.Desired);
+        var desiredAfter = staleFingerprints.RemoveFrom(after.Desired) with { DepartedAddresses = planned.DepartedAddresses };
         var refusal = DepartingMachines.FindRefusal(after, specBefore, leaving.Departures, planRefusal)
             ?? ConfigDryRun.FindUntested(plan.Actions, current.Options);
         var limitedToPlan = leaving.Limit(desiredAfter, plan);

@@ -137,7 +137,7 @@ internal sealed class VerifyPhase(
     /// <summary>Requests a new plan if someone has edited a node that this run did not change. That is not a failure of the run.</summary>
     private void ThrowIfEditedDuringRun(PlannedAction pending)
     {
-        var isConfigChange = pending.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers;
+        var isConfigChange = pending.Phase is PhaseIds.FirewallRules or PhaseIds.ControlPlanes or PhaseIds.Workers;
         if (isConfigChange && effects.Done.All(done => done.Node != pending.Node))
         {
             effects.ThrowIfUncovered(pending);

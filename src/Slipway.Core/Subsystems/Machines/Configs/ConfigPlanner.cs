@@ -27,7 +27,10 @@ public static class ConfigPlanner
     /// Control planes are sorted by address, so that two concurrent operators conflict at the first control plane even if their specs list
     /// them in different orders.
     /// </summary>
-    public static IReadOnlyList<PlannedAction> Plan(NodeRole role, DesiredState desired, ObservedState observed) =>
+    public static IReadOnlyList<PlannedAction> Plan(NodeRole role, DesiredState desired, ObservedState observed)
+    {
+        var members = new LiveMembers(desired, observed);
+        return
         [
             .. FirewallDescription.AddTo(
                 desired,
@@ -35,23 +38,33 @@ public static class ConfigPlanner
                 desired
                     .ActiveNodes.Where(node => node.Role == role && desired.Concerns(node.Name))
                     .OrderBy(node => role == NodeRole.ControlPlane ? Cidrs.SortKey(node.Address) : "", StringComparer.Ordinal)
-                    .Select(node => observed.Nodes.TryGetValue(node.Name, out var seen) ? ForNode(desired, node, seen) : null)
+                    .Select(node => observed.Nodes.TryGetValue(node.Name, out var seen) ? ForNode(desired, node, seen, members) : null)
                     .OfType<PlannedAction>()
             ),
         ];
+    }
 
-    private static PlannedAction? ForNode(DesiredState desired, NodeSpec node, NodeObservation seen) =>
+    private static PlannedAction? ForNode(DesiredState desired, NodeSpec node, NodeObservation seen, LiveMembers members) =>
         seen.Mode switch
         {
             NodeMode.Maintenance => Install(desired, node, seen),
-            NodeMode.Configured => Change(desired, node, seen, Wanted(desired, node, seen)),
+            NodeMode.Configured => Change(
+                desired,
+                node,
+                WithSubnets(desired, node, seen, members),
+                Wanted(desired, node, seen, members.Complete(node).Text)
+            ),
             _ => null,
         };
 
     /// <summary>Returns the config that a run sends: the rendered config, plus the settings that are preserved from the node.</summary>
-    internal static Sensitive Wanted(DesiredState desired, NodeSpec node, NodeObservation seen)
+    internal static Sensitive Wanted(DesiredState desired, NodeSpec node, ObservedState observed) =>
+        Wanted(desired, node, observed.Nodes[node.Name], new LiveMembers(desired, observed).Complete(node).Text);
+
+    /// <summary>Adds the settings that are preserved from the node to a rendered config.</summary>
+    internal static Sensitive Wanted(DesiredState desired, NodeSpec node, NodeObservation seen, Sensitive rendered)
     {
-        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen, NodeImage.Select(desired.Spec, node).FilterVersion);
+        var config = FilterSettings.Complete(rendered, node, seen, NodeImage.Select(desired.Spec, node).FilterVersion);
         return InstallImages.KeepFirstInstaller(desired.Spec, node, seen, config);
     }
 
@@ -63,6 +76,19 @@ public static class ConfigPlanner
         seen.ActiveConfig is { } active && ConfigDiff.Between(active.Reveal(), wanted.Reveal()).Count > 0
             ? active.Reveal()
             : seen.Config?.Reveal();
+
+    /// <summary>Adds the node's subnets to its observed config. The <see cref="FirewallPlanner"/> adds them, and needs no reboot.</summary>
+    private static NodeObservation WithSubnets(DesiredState desired, NodeSpec node, NodeObservation seen, LiveMembers members)
+    {
+        if (seen is not { ActiveConfig: null, Config: { } config })
+        {
+            return seen;
+        }
+
+        var live = FirewallConfig.Read(config);
+        var subnets = members.ChooseSubnets(node).FindMissing(live.Settings);
+        return seen with { Config = live.Edit(new(desired.Spec, node), MemberAddresses.None, MemberAddresses.None, subnets).Text };
+    }
 
     private static PlannedAction Install(DesiredState desired, NodeSpec node, NodeObservation seen)
     {

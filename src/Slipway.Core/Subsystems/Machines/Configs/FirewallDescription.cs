@@ -10,71 +10,53 @@ internal static class FirewallDescription
     /// </summary>
     public static IEnumerable<PlannedAction> AddTo(DesiredState desired, ObservedState observed, IEnumerable<PlannedAction> actions)
     {
+        var members = new LiveMembers(desired, observed);
         var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var action in actions)
         {
-            if (Describe(desired, observed, action, firstNodeByRules) is { } firewall)
-            {
-                yield return action with
+            var firewall = action.Cost == ActionCost.Install || action.Changes.Any(IsFirewall) ? Describe(action.Target) : null;
+            yield return firewall is null
+                ? action
+                : action with
                 {
                     Consequences = [.. action.Consequences, .. firewall.Consequences],
                     Firewall = firewall,
                 };
-            }
-            else
+        }
+
+        PlannedFirewall? Describe(string name)
+        {
+            var spec = desired.Spec;
+            var seen = observed.Nodes[name];
+            var chain = FirewallChain.Read(spec, members.Complete(spec.Nodes.First(node => node.Name == name)).Text);
+            var previous = (seen.ActiveConfig ?? seen.Config) is { } config ? FirewallChain.Read(spec, config) : null;
+            if (!chain.IsOn && previous is null)
             {
-                yield return action;
+                return null;
             }
-        }
-    }
 
-    /// <param name="firstNodeByRules">Maps each set of rules to the first node that lists it. This method adds new entries.</param>
-    /// <returns>Null if the action does not affect a firewall.</returns>
-    private static PlannedFirewall? Describe(
-        DesiredState desired,
-        ObservedState observed,
-        PlannedAction action,
-        Dictionary<string, string> firstNodeByRules
-    )
-    {
-        var mayAffectFirewall = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
-        if (!mayAffectFirewall || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
-        {
-            return null;
+            var text = new FirewallText(spec, members.Needed);
+            var rules = text.Describe(chain);
+            var changes =
+                previous is { IsOn: true } && chain.IsOn && previous.Blocks == chain.Blocks ? text.DescribeChange(previous, chain) : rules;
+            var isFirst = firstNodeByRules.TryAdd(string.Join('\n', rules), name) || !chain.IsOn;
+            return new(
+                isFirst ? rules : [$"Talos' firewall has the same rules as on {firstNodeByRules[string.Join('\n', rules)]}"],
+                changes
+            );
         }
-
-        if (FirewallAccess.Read(desired.Spec, config.Reveal()) is not { } access)
-        {
-            // A rule also restricts its ports without the default to block, so a rule that is added or changed must stay visible.
-            var onlyRemoves = action.Changes.Where(FirewallAccess.IsChangedBy).All(change => change.Kind == ChangeKind.Removed);
-            string[] ended = [FirewallAccess.Ended];
-            return action.Changes.Any(FirewallAccess.IsEndedBy) ? new(ended, onlyRemoves ? ended : []) : null;
-        }
-
-        var rules = access.Describe(desired.Spec);
-        var previous = ReadActive(desired.Spec, observed.Nodes[action.Target]);
-        var changes = previous is null ? rules : access.DescribeChangeFrom(previous, desired.Spec);
-        var key = string.Join('\n', rules);
-        if (firstNodeByRules.TryGetValue(key, out var firstNode))
-        {
-            return new([$"Talos' firewall has the same rules as on {firstNode}"], changes);
-        }
-
-        firstNodeByRules.Add(key, action.Target);
-        return new(rules, changes);
     }
 
     /// <summary>Returns the action with its firewall documents replaced by the rules that change.</summary>
     public static PlannedAction DescribeByRules(PlannedAction action)
     {
-        var documents = action.Changes.Where(FirewallAccess.IsChangedBy).ToList();
+        var documents = action.Changes.Where(IsFirewall).ToList();
         if (documents.Count == 0 || action.Firewall is not { RuleChanges.Count: > 0 } firewall)
         {
             return action;
         }
 
         var others = action.Changes.Except(documents).ToList();
-        var notes = documents.Select(change => change.Note).OfType<string>().Distinct().Select(note => $"firewall change: {note}");
         return action with
         {
             Summary = others.Count switch
@@ -83,11 +65,15 @@ internal static class FirewallDescription
                 1 => "change Talos' firewall and 1 other setting",
                 _ => $"change Talos' firewall and {others.Count} other settings",
             },
-            Consequences = [.. action.Consequences.Except(firewall.Consequences), .. firewall.RuleChanges, .. notes],
+            Consequences =
+            [
+                .. firewall.RuleChanges,
+                .. action.Consequences.Except(firewall.Consequences),
+                .. action.Trial is { } trial ? [$"firewall change: {trial.Note}"] : (string[])[],
+            ],
             Changes = others,
         };
     }
 
-    private static FirewallAccess? ReadActive(ClusterSpec spec, NodeObservation seen) =>
-        (seen.ActiveConfig ?? seen.Config) is { } config ? FirewallAccess.Read(spec, config.Reveal()) : null;
+    private static bool IsFirewall(ConfigChange change) => change.DocumentKind is FirewallChain.RuleKind or FirewallChain.DefaultActionKind;
 }

@@ -1,60 +1,95 @@
-using System.ComponentModel;
 using Slipway.Core.Identity;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs;
 
+/// <summary>A change of a running node's firewall. The config is the node's own, with nothing else changed.</summary>
+internal sealed record FirewallChange(NodeSpec Node, PlannedAction Action, FirewallConfig Config);
+
 /// <summary>
-/// Plans firewall updates for a run that is limited to some nodes. Talos' firewall allows nodes by address, so the run adds these nodes'
-/// addresses to the rules of all other nodes, and changes nothing else in their configs.
+/// Plans the firewalls of running nodes, in three steps. All nodes admit new addresses before a run installs anything. Then each node of the
+/// run gets its whole set of rules in one apply, because a rule means the opposite under the default action block. Addresses that no machine
+/// has any more are removed last.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FirewallPlanner
+internal static class FirewallPlanner
 {
-    private const string Rule = "NetworkRuleConfig";
+    private const int MaxNamed = 5;
 
-    /// <summary>Nodes outside the run's scope that have a firewall.</summary>
+    /// <summary>Lists the nodes outside the run's scope whose firewalls must admit the nodes of the run.</summary>
     public static IEnumerable<NodeSpec> Others(DesiredState desired) =>
-        desired is { Scope: null, Deferral: null }
-            ? []
-            : desired
-                .Spec.Nodes.Where(node => !desired.Concerns(node.Name))
-                .Where(node => desired.Configs[node.Name].Reveal().Contains(Rule, StringComparison.Ordinal));
+        TalosFirewall.IsOn(desired.Spec) ? desired.Spec.Nodes.Where(node => !desired.Concerns(node.Name)) : [];
 
-    public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
-        [
-            .. from opening in FindOpenings(desired, observed)
-            let live = observed.Nodes[opening.Node.Name].Config!
-            select PlannedAction.Update(opening.Node.Name, $"let {Names(opening.Peers)} in through Talos' firewall") with
-            {
-                Changes = ConfigDiff.Between(live.Reveal(), opening.Config.Reveal()),
-            },
-        ];
+    public static IReadOnlyList<PlannedAction> PlanAdmissions(DesiredState desired, ObservedState observed) =>
+        [.. Admit(desired, observed).Select(change => change.Action)];
 
-    /// <summary>Lists the nodes whose rules must be extended, each with the peers to allow and its new config.</summary>
-    internal static IEnumerable<(NodeSpec Node, List<NodeSpec> Peers, Sensitive Config)> FindOpenings(
-        DesiredState desired,
-        ObservedState observed
-    )
+    public static IReadOnlyList<PlannedAction> PlanRules(DesiredState desired, ObservedState observed) =>
+        [.. FirewallDescription.AddTo(desired, observed, ReplaceRules(desired, observed).Select(change => change.Action))];
+
+    public static IReadOnlyList<PlannedAction> PlanCleanup(DesiredState desired, ObservedState observed) =>
+        [.. CleanUp(desired, observed).Select(change => change.Action)];
+
+    public static IEnumerable<FirewallChange> Admit(DesiredState desired, ObservedState observed)
     {
-        var inScope = desired.NodesInScope.ToList();
-        var waiting = inScope.FindAll(node => WaitsToJoin(node, observed));
-        var candidates = Others(desired).Select(node => (Node: node, Peers: inScope));
-        if (waiting.Count > 0)
-        {
-            // Also open the firewalls of this run's nodes to the nodes that are waiting to join. Leaving that to their new configs would
-            // deadlock: the config change waits for the joining nodes, which the old rules block.
-            candidates = candidates.Concat(inScope.Except(waiting).Select(node => (node, waiting)));
-        }
+        var members = new LiveMembers(desired, observed);
+        return ChangeAddresses(desired, observed, members, _ => MemberAddresses.None);
+    }
 
-        foreach (var (node, peers) in candidates)
+    /// <summary>Removes vacant addresses, and admits those that the nodes have gained during the run.</summary>
+    public static IEnumerable<FirewallChange> CleanUp(DesiredState desired, ObservedState observed)
+    {
+        var members = new LiveMembers(desired, observed);
+        var vacant = observed.Cluster.VacantAddresses.Concat(desired.DepartedAddresses).ToHashSet();
+        return ChangeAddresses(desired, observed, members, node =>
+            desired.Concerns(node.Name) || desired.Steps is not null
+                ? members.FindUnexplained(node).Where(vacant.Contains)
+                : MemberAddresses.None
+        );
+    }
+
+    /// <summary>Plans the control planes first, so that a mistake shows before the workers are changed.</summary>
+    public static IEnumerable<FirewallChange> ReplaceRules(DesiredState desired, ObservedState observed)
+    {
+        var members = new LiveMembers(desired, observed);
+        foreach (var (node, live) in ListEditable(desired.NodesInScope.OrderBy(node => node.Role != NodeRole.ControlPlane), observed))
         {
-            if (Open(desired, node, observed.Nodes.GetValueOrDefault(node.Name), peers) is { } config)
+            var replaced = live.WithRulesOf(members.Complete(node));
+            var differences = replaced == live ? [] : ConfigDiff.Compare(live.Text.Reveal(), replaced.Text.Reveal());
+            var subnets = members.ChooseSubnets(node).FindMissing(live.Settings);
+            if (differences.Count == 0 && !subnets.Describe().Any())
             {
-                yield return (node, peers, config);
+                continue;
             }
+
+            var summary = differences.Count > 0 ? "change Talos' firewall" : "keep the node on its subnet";
+            var action = PlannedAction
+                .Update(node.Name, summary)
+                .With(SettingRisks.Assess(differences, observed.Nodes[node.Name].Talos)) with
+            {
+                Consequences = [.. subnets.Describe()],
+                Trial = new NetworkTrial(NetworkTrial.Usual, Refusal: null),
+            };
+            yield return new(node, action, replaced.Edit(new(desired.Spec, node), MemberAddresses.None, MemberAddresses.None, subnets));
         }
     }
+
+    /// <summary>Returns the observed state as it will be once the nodes have these changes.</summary>
+    public static ObservedState Predict(ObservedState observed, IEnumerable<FirewallChange> changes)
+    {
+        var nodes = observed.Nodes.ToDictionary();
+        foreach (var (node, _, config) in changes)
+        {
+            nodes[node.Name] = nodes[node.Name] with { Config = config.Text };
+        }
+
+        return observed with
+        {
+            Nodes = nodes,
+        };
+    }
+
+    /// <summary>True if the node's firewall lacks an address of a machine that is already part of the cluster.</summary>
+    public static bool LacksRunningMember(DesiredState desired, ObservedState observed, string node) =>
+        observed.Nodes[node].Config is { } live
+        && !FirewallConfig.Read(live).FindMissing(new LiveMembers(desired, observed).Running).IsEmpty;
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
@@ -72,66 +107,43 @@ public static class FirewallPlanner
         }
     }
 
-    /// <summary>
-    /// Returns the node's live config with the missing firewall sources added; null if none is missing or the config is unknown.
-    /// </summary>
-    public static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen) =>
-        Open(desired, node, seen, desired.NodesInScope);
-
-    /// <summary>
-    /// Returns <paramref name="config"/> plus the firewall sources with which <paramref name="other"/> allows the given nodes; null if no
-    /// source is missing.
-    /// </summary>
-    public static Sensitive? Open(Sensitive config, Sensitive other, IEnumerable<NodeSpec> nodes)
+    private static IEnumerable<FirewallChange> ChangeAddresses(
+        DesiredState desired,
+        ObservedState observed,
+        LiveMembers members,
+        Func<NodeSpec, MemberAddresses> findRemoved
+    )
     {
-        var peers = NodeAddresses.Collect(nodes);
-        var wanted = Documents(other).Where(IsRule).ToDictionary(rule => rule.Label, Sources);
-        var documents = Documents(config);
-        var isOpened = false;
-        foreach (var rule in documents.Where(rule => IsRule(rule) && wanted.ContainsKey(rule.Label)))
+        foreach (var (node, live) in ListEditable(TalosFirewall.IsOn(desired.Spec) ? desired.Spec.Nodes : [], observed))
         {
-            var there = Sources(rule).DistinctBy(Text).ToDictionary(Text);
-            var sources = wanted[rule.Label].Where(source => there.ContainsKey(Text(source)) || peers.Any(peer => Admits(source, peer)));
-            var all = sources.UnionBy(there.Values, Text).ToList();
-            if (all.Count > there.Count)
+            var added = live.FindMissing(members.OfRun);
+            var removed = findRemoved(node);
+            string?[] parts =
+            [
+                added.IsEmpty ? null : $"let {Describe(added)} in through Talos' firewall",
+                removed.IsEmpty ? null : $"close Talos' firewall to {Describe(removed)}, which no node has",
+            ];
+            if (string.Join("; ", parts.OfType<string>()) is { Length: > 0 } summary)
             {
-                rule.Root.Put("ingress", new YamlSequenceNode(all.Select(source => source.Copy())));
-                isOpened = true;
+                yield return new(
+                    node,
+                    PlannedAction.Update(node.Name, summary),
+                    live.Edit(new(desired.Spec, node), added, removed, NodeSubnets.None)
+                );
             }
         }
 
-        return isOpened ? new Sensitive(MachineConfigText.Write(documents)) : null;
+        string Describe(MemberAddresses addresses) => ShortList.Names([.. addresses.Select(NodeGroup.All).Select(members.Name)], MaxNamed);
     }
 
-    private static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen, IEnumerable<NodeSpec> peers) =>
-        seen is { Mode: NodeMode.Configured, ActiveConfig: null, Config: { } live }
-        && live.Reveal().Contains(Rule, StringComparison.Ordinal)
-        && NodeIdentityCheck.Mismatches(node, seen).Count == 0
-            ? Open(live, desired.Configs[node.Name], peers)
-            : null;
-
-    /// <summary>True for a running node that Kubernetes or etcd does not list.</summary>
-    private static bool WaitsToJoin(NodeSpec node, ObservedState observed)
-    {
-        var cluster = observed.Cluster;
-        var lacksNode = cluster.Nodes is not null && cluster.NodeFor(node) is null;
-        var lacksMember = node.Role == NodeRole.ControlPlane && cluster.Etcd?.Any(member => member.IsOn(node)) == false;
-        return (lacksNode || lacksMember) && observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
-    }
-
-    private static IReadOnlyList<ConfigDocument> Documents(Sensitive config) =>
-        MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
-
-    private static bool IsRule(ConfigDocument document) => document.Kind == Rule;
-
-    private static IEnumerable<YamlMappingNode> Sources(ConfigDocument rule) => rule.Root.Find("ingress").Maps();
-
-    private static string Text(YamlMappingNode source) => $"{source.Find("subnet").Text()} {source.Find("except").Text()}";
-
-    private static bool Admits(YamlMappingNode source, string peer) =>
-        Cidrs.TryParse(source.Find("subnet").Text() ?? "", out var subnet)
-        && Cidrs.TryParse(peer, out var address)
-        && Cidrs.Contains(subnet, address);
+    /// <summary>Lists the running nodes with their configs. A node with a staged config is omitted, because an edit would discard it.</summary>
+    private static IEnumerable<(NodeSpec Node, FirewallConfig Live)> ListEditable(IEnumerable<NodeSpec> nodes, ObservedState observed) =>
+        from node in nodes
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        where
+            seen is { Mode: NodeMode.Configured, ActiveConfig: null, Config: not null }
+            && NodeIdentityCheck.Mismatches(node, seen).Count == 0
+        select (node, FirewallConfig.Read(seen.Config!));
 
     private static string Names(IEnumerable<NodeSpec> nodes) => string.Join(", ", nodes.Select(node => node.Name));
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Configs;
@@ -68,9 +67,7 @@ internal static class FirewallWarnings
             return null;
         }
 
-        var hasFirewall = exposed.TrueForAll(node =>
-            FirewallAccess.Read(desired, node)?.Admits("0.0.0.0/0", "tcp", new(port, port)) == false
-        );
+        var hasFirewall = exposed.TrueForAll(node => !Read(desired, node).Admits("tcp", port, rule => rule.Admits("0.0.0.0/0")));
         var guard = hasFirewall ? "only Talos' firewall still protects it" : "Talos' firewall does not protect it either";
         return $"{policy} opens the validator's RPC (port {port}) of {List(exposed.Select(node => node.Name))} to everybody, and {guard}: "
             + "remove the validator nodes from that policy, or deny this port in it";
@@ -88,33 +85,37 @@ internal static class FirewallWarnings
     /// <summary>Creates one warning for each rule whose ports the firewall blocks.</summary>
     private static IEnumerable<string> Find(DesiredState desired, ManifestId policy, IReadOnlyList<JsonObject> rules, List<NodeSpec> nodes)
     {
-        var guarded = nodes
-            .Select(node => (node.Name, Access: FirewallAccess.Read(desired, node)))
-            .Where(node => node.Access is not null)
-            .ToList();
+        var guarded = nodes.ConvertAll(node => (node.Name, Access: Read(desired, node)));
         foreach (var rule in rules)
         {
             var sources = Sources(desired.Spec, rule);
             var ports = Ports(rule);
-            var closed = guarded.Where(node => ports.Any(port => IsClosed(node.Access!, port, sources))).ToList();
+            var closed = guarded.Where(node => ports.Any(port => IsClosed(node.Access, port, sources))).ToList();
             if (closed.Count > 0)
             {
                 var others = closed.Count > 1 ? $" and {closed.Count - 1} more nodes" : "";
-                var blockedPorts = List(ports.Where(port => IsClosed(closed[0].Access!, port, sources)).Select(Show));
+                var blockedPorts = List(ports.Where(port => IsClosed(closed[0].Access, port, sources)).Select(Show));
                 var sourceNames = List(sources.Select(source => source.Name));
                 yield return $"{policy} opens {blockedPorts} of {closed[0].Name}{others} to {sourceNames}, "
-                    + "but Talos' firewall drops these connections: add a NetworkRuleConfig to patches.worker, or set "
-                    + "policies.hostFirewall: false";
+                    + "but Talos' firewall drops these connections: add the ports to policies.open";
             }
         }
     }
 
     /// <summary>True if the firewall blocks the port for at least one address range of the sources.</summary>
-    private static bool IsClosed(FirewallAccess access, (string Protocol, PortRange Range) port, List<Source> sources) =>
+    private static bool IsClosed(FirewallChain access, (string Protocol, PortRange Range) port, List<Source> sources) =>
         sources.SelectMany(source => source.Ranges).Any(range => !AdmitsAnyProtocol(access, range, port));
 
-    private static bool AdmitsAnyProtocol(FirewallAccess access, string range, (string Protocol, PortRange Range) port) =>
-        ExpandProtocol(port.Protocol).Any(protocol => access.Admits(range, protocol, port.Range));
+    private static bool AdmitsAnyProtocol(FirewallChain access, string range, (string Protocol, PortRange Range) port) =>
+        ExpandProtocol(port.Protocol)
+            .Any(protocol => ListFirstPorts(access, port.Range).All(first => access.Admits(protocol, first, rule => rule.Admits(range))));
+
+    /// <summary>Lists one port for each part of the range that the firewall may treat differently.</summary>
+    private static IEnumerable<int> ListFirstPorts(FirewallChain chain, PortRange ports) =>
+        PortRange.Split(chain.Rules.SelectMany(rule => rule.Ranges).Append(ports)).Where(ports.Overlaps).Select(segment => segment.First);
+
+    private static FirewallChain Read(DesiredState desired, NodeSpec node) =>
+        FirewallChain.Read(desired.Spec, desired.Configs.GetValueOrDefault(node.Name) ?? new Sensitive(""));
 
     private static string[] ExpandProtocol(string protocol) => protocol is "" or "any" ? ["tcp", "udp"] : [protocol];
 

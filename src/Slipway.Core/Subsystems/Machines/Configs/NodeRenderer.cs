@@ -96,7 +96,14 @@ public static class NodeRenderer
     )
     {
         var config = new BaseConfig(request.Spec.Talos, read.Documents);
-        List<PatchSource> patches = [.. TalosPatches.For(config, request), .. NodePatches.For(config, request), .. request.Patches];
+        var firewall = (request.Firewall ?? new FirewallPatches()).For(request.Spec, request.Node);
+        List<PatchSource> patches =
+        [
+            .. TalosPatches.For(config, request),
+            .. NodePatches.For(config, request),
+            .. firewall,
+            .. request.Patches,
+        ];
         if (request.Node.Role == NodeRole.ControlPlane && request.Spec.PreviousEndpoints.Count > 0)
         {
             // Add the patches for previous endpoints last, because the patches of an imported cluster may delete the certificate names that
@@ -105,7 +112,9 @@ public static class NodeRenderer
             patches.AddRange(PreviousEndpointPatches.For(new BaseConfig(request.Spec.Talos, patched), request.Spec));
         }
 
-        return ConfigPatcher.Apply(read, patches, request.Spec.Talos, sources, findings);
+        var documents = ConfigPatcher.Apply(read, patches, request.Spec.Talos, sources, findings).ToList();
+        FirewallMerge.Apply(documents, request, sources);
+        return documents;
     }
 
     private static Diagnostic TooLarge(RenderRequest request, string excess) =>

@@ -38,6 +38,13 @@ internal static class DenyPolicies
         }
     }
 
+    /// <summary>Lists the ranges to deny, with the protected ranges subtracted.</summary>
+    public static IReadOnlyCollection<IPNetwork> ListDeniedRanges(ClusterSpec spec)
+    {
+        List<IPNetwork> kept = spec.Policies.DenyCidrs.Count == 0 ? [] : [.. Protected(spec)];
+        return [.. Cidrs.ParseAll(spec.Policies.DenyCidrs).SelectMany(range => Cidrs.Without(range, kept)).Distinct()];
+    }
+
     /// <summary>Returns the ranges that must never be denied: those of operators, nodes, pods, Services and the endpoint.</summary>
     public static IEnumerable<IPNetwork> Protected(ClusterSpec spec)
     {

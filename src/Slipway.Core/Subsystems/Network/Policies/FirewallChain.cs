@@ -7,15 +7,28 @@ namespace Slipway.Core.Policies;
 /// <param name="Blocks">True when the default action is to block.</param>
 internal sealed record FirewallChain(bool Blocks, IReadOnlyList<FirewallOpening> Rules)
 {
+    public const string RuleKind = "NetworkRuleConfig";
+    public const string DefaultActionKind = "NetworkDefaultActionConfig";
+
     public bool IsOn => Blocks || Rules.Count > 0;
 
     public static FirewallChain Read(ClusterSpec spec, Sensitive config)
     {
         var findings = new List<Diagnostic>();
         var context = new ValidationContext("config", MachineConfigText.Parse("config", config.Reveal(), findings), spec.Talos, findings);
-        var blocks = context.Values("NetworkDefaultActionConfig").LastOrDefault()?["ingress"].Is("block") == true;
-        return new FirewallChain(blocks, [.. context.Values("NetworkRuleConfig").Select(FirewallOpening.Read)]);
+        return Read(context, readRule: null);
     }
+
+    /// <param name="readRule">Reads a rule through a cache; null for no cache.</param>
+    public static FirewallChain Read(ValidationContext config, Func<ConfigDocument, ConfigValue, FirewallOpening>? readRule)
+    {
+        var rules = config.Documents.Where(IsRule).Zip(config.Values(RuleKind), readRule ?? ((_, rule) => FirewallOpening.Read(rule)));
+        return new FirewallChain(config.Values(DefaultActionKind).LastOrDefault()?["ingress"].Is("block") == true, [.. rules]);
+    }
+
+    public static bool IsRule(ConfigDocument document) => document.Kind == RuleKind;
+
+    public static bool IsPart(ConfigDocument document) => document.Kind is RuleKind or DefaultActionKind;
 
     /// <summary>True if the firewall allows every address of the range.</summary>
     public bool Admits(string protocol, int port, string range) => Admits(protocol, port, rule => rule.AdmitsAll(range));

@@ -1,3 +1,4 @@
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Validation;
 using Slipway.MachineConfig.Validation.Kinds;
 
@@ -14,17 +15,47 @@ internal sealed record FirewallOpening(
 {
     public string Name => Document["name"].Text;
 
+    public IEnumerable<PortRange> Ranges => Ports.Select(range => new PortRange(range.From, range.To));
+
+    /// <summary>True for one of Slipway's rules, and for a rule into which one was merged.</summary>
+    public bool IsSlipways => Name.StartsWith("slipway-", StringComparison.Ordinal) || SplitNames(Name).Length > 1;
+
+    /// <summary>True for a rule that admits everybody except some networks. It opens nothing unless the default action is block.</summary>
+    public bool IsDenyList => Except.Count > 0 && IngressRule.Everybody.Any(Subnets.Contains);
+
+    /// <summary>False if Talos would reject the rule's ports or sources.</summary>
+    public bool IsValid { get; private init; }
+
+    /// <summary>Returns the name of a rule into which the given rules are merged.</summary>
+    public static string JoinNames(IEnumerable<string> names) => string.Join('+', names);
+
+    public static string[] SplitNames(string name) => name.Split('+');
+
     public static FirewallOpening Read(ConfigValue rule)
     {
         var sources = rule["ingress"].Items;
-        return new FirewallOpening(
+        var read = new FirewallOpening(
             rule,
-            rule["portSelector"]["protocol"].Text,
+            rule["portSelector"]["protocol"].Text.ToLowerInvariant(),
             [.. rule["portSelector"]["ports"].Items.Select(port => NetworkRules.Range(port.Text))],
             sources.Select(source => source["subnet"].Text).ToHashSet(),
             sources.Select(source => source["except"].Text).Where(subnet => subnet.Length > 0).ToHashSet()
         );
+        var ranges = read.Ranges.ToList();
+        return read with
+        {
+            IsValid =
+                ranges.TrueForAll(range => range is { First: > 0, Count: > 0 })
+                && PortRange.Merge(ranges).Count == ranges.Count
+                && read.Subnets.Concat(read.Except).All(subnet => Cidr.TryParse(subnet, out _)),
+        };
     }
+
+    /// <summary>Lists the rule's subnets with its exceptions subtracted.</summary>
+    public IEnumerable<string> ListAdmitted() =>
+        Except.Count == 0
+            ? Subnets
+            : Cidrs.ParseAll(Subnets).SelectMany(subnet => Cidrs.Without(subnet, [.. Cidrs.ParseAll(Except)])).Select(range => $"{range}");
 
     public bool Concerns(string protocol, int port) =>
         protocol.Equals(Protocol, StringComparison.OrdinalIgnoreCase) && Ports.Any(range => range.From <= port && port <= range.To);

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Filter;
 
 namespace Slipway.Core.Policies;
 
@@ -13,9 +12,6 @@ internal static class HostPolicy
 {
     private const string Tcp = "TCP";
     private const string Udp = "UDP";
-
-    /// <summary>Metrics ports of Cilium and the packet filter.</summary>
-    public static readonly PortRange Metrics = new(9962, FilterExtension.MetricsPort);
 
     private static readonly int[] s_talos = [50000, 50001];
 
@@ -91,7 +87,7 @@ internal static class HostPolicy
             .. PodRouting.For(spec).OpenedPorts.Select(port => PolicyJson.Port(port, Udp)),
         ];
 
-    private static PortRange[] Observed() => [new(10250, 10250), new(4240, 4240), new(4244, 4244), Metrics];
+    private static PortRange[] Observed() => [InternalPorts.Kubelet, InternalPorts.Health, InternalPorts.Hubble, InternalPorts.Metrics];
 
     /// <summary>
     /// Allows the operators' networks. If the spec lists none, the Talos API is open to everyone: it authenticates clients by certificate,

@@ -15,6 +15,7 @@ internal static class OpeningPolicies
 
     public static IEnumerable<Manifest> For(ClusterSpec spec) =>
         from opening in PortOpening.All(spec.Policies)
+        where ValidatorNodes.Find(spec).Any(opening.IsOn)
         group opening by opening.Name into entry
         select PolicyJson.ClusterPolicy(
             Prefix + entry.Key,
@@ -41,7 +42,10 @@ internal static class OpeningPolicies
         PortOpening
             .All(spec.Policies)
             .SelectMany(opening =>
-                CheckPorts(spec, opening, file).Concat(CheckSources(spec, opening, file)).Concat(CheckGre(spec, opening, file))
+                CheckPorts(spec, opening, file)
+                    .Concat(CheckEphemeralPorts(spec, opening, file))
+                    .Concat(CheckSources(spec, opening, file))
+                    .Concat(CheckGre(spec, opening, file))
             );
 
     /// <summary>Rejects an opening that exposes the RPC, a control port or Cilium's tunnel to everybody.</summary>
@@ -56,6 +60,7 @@ internal static class OpeningPolicies
         (string Name, PortRange Ports)[] closed =
         [
             ("the RPC", spec.Policies.Rpc),
+            ("etcd", InternalPorts.Etcd),
             .. HostPolicy.ControlPorts.Select(range => ("a control port", range)),
         ];
         if (opening.Protocol == "tcp" && closed.FirstOrDefault(other => other.Ports.Overlaps(ports)) is { Name: not null } covered)
@@ -68,6 +73,27 @@ internal static class OpeningPolicies
             yield return CreateError(file, opening, $"{opening.Text} would open Cilium's tunnel ({tunnel}) to anyone", Expected);
         }
     }
+
+    /// <summary>Warns if a node cannot close the ports to other sources without breaking its own connections.</summary>
+    private static IEnumerable<Diagnostic> CheckEphemeralPorts(ClusterSpec spec, PortOpening opening, string file) =>
+        (
+            from node in spec.Nodes
+            where opening is { Ports: not null, IsForEverybody: false } && opening.IsOn(node)
+            where
+                TalosFirewall.IsOn(spec)
+                && !TalosFirewall.Blocks(spec, node)
+                && EphemeralPorts.AreBrokenBy(opening.Ports!, spec.TalosOf(node))
+            let message = $"Talos {spec.TalosOf(node)} leaves {opening.Text} open on {node.Name}, because a rule would also drop replies there"
+            select CreateError(
+                file,
+                opening,
+                message,
+                $"ports below {EphemeralPorts.Range.First}, or Talos {EphemeralPorts.FirstToPassReplies}"
+            ) with
+            {
+                Severity = Severity.Warning,
+            }
+        ).Take(1);
 
     /// <summary>Reports source networks that the opening would not admit.</summary>
     private static IEnumerable<Diagnostic> CheckSources(ClusterSpec spec, PortOpening opening, string file)
@@ -115,7 +141,7 @@ internal static class OpeningPolicies
             );
         }
 
-        if (ValidatorNodes.Find(spec).Any(node => TalosFirewall.IsOn(spec, node)))
+        if (ValidatorNodes.Find(spec).Any(node => TalosFirewall.Blocks(spec, node)))
         {
             var finding = CreateError(
                 file,

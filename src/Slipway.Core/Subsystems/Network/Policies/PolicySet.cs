@@ -8,9 +8,6 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
-    /// <summary>The warning for a spec without validator nodes. An error that includes this text is shown instead of the warning.</summary>
-    internal const string NoValidatorNode = "the spec has no validator node, so host policies protect nothing";
-
     /// <summary>
     /// The kinds of the generated policies. Namespace is not listed: it holds other workloads, so Slipway never deletes it.
     /// </summary>
@@ -63,21 +60,6 @@ public static class PolicySet
 
         findings.AddRange(VlanBypass.Check(spec, file));
 
-        // No warning in audit mode: the policies protect nothing then, and a new cluster may not have validators yet.
-        if (!spec.Policies.Audit && ValidatorNodes.Find(spec).Count == 0)
-        {
-            findings.Add(
-                Finding(
-                    Severity.Warning,
-                    file,
-                    "policies",
-                    NoValidatorNode,
-                    $"a worker with `profile: {ValidatorNodes.SuggestProfile(spec)}`, or a node with the label "
-                        + $"{ValidatorNodes.LabelKey}: {ValidatorNodes.LabelValue}"
-                )
-            );
-        }
-
         for (var i = 0; i < spec.Policies.DenyCidrs.Count; i++)
         {
             if (
@@ -106,20 +88,6 @@ public static class PolicySet
                     "policies.rpcClients",
                     "operators cannot reach RPC: their networks are not known",
                     "network.operatorCIDRs with the networks that you administer from"
-                )
-            );
-        }
-
-        if (TalosFirewall.WhyOpen(spec) is { } reason)
-        {
-            findings.Add(
-                Finding(
-                    Severity.Warning,
-                    file,
-                    "policies.hostFirewall",
-                    $"after a reboot, validator nodes are open to anyone until Cilium's agent has its rules: {reason}, so Talos' "
-                        + "firewall is off",
-                    "network.operatorCIDRs and IPv4 addresses for all nodes, or hostFirewall: false"
                 )
             );
         }

@@ -38,11 +38,9 @@ internal static class ValidatorTraffic
         }
     }
 
-    /// <summary>
-    /// Returns the gossip range without the RPC and metrics ports. Agave's default port range, 8000 to 10000, includes both.
-    /// </summary>
+    /// <summary>Returns the gossip range without the RPC and the control ports. Agave's default range, 8000 to 10000, includes some.</summary>
     public static IReadOnlyList<PortRange> GossipOnTcp(PolicySpec policies) =>
-        [.. policies.Gossip.Without(policies.Rpc).SelectMany(rest => rest.Without(HostPolicy.Metrics))];
+        PortRange.Without([policies.Gossip], [InternalPorts.Rpc(policies), .. HostPolicy.ControlPorts]);
 
     /// <summary>
     /// Allows ICMP echo, destination unreachable (needed for path MTU discovery) and time exceeded. Also allows neighbor discovery, without

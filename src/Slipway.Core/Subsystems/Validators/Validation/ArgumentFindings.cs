@@ -263,12 +263,12 @@ internal sealed class ArgumentFindings(FinalPod pod)
         option.Value switch
         {
             AgaveArguments.Loopback or "localhost" => null,
-            AgaveArguments.AnyAddress => TalosFirewall.IsOn(pod.Spec, pod.Node)
+            AgaveArguments.AnyAddress => TalosFirewall.IsOn(pod.Spec)
                 ? null
                 : Warning(
                     option,
                     "opens the RPC to anyone whenever policies are not enforced: Talos' firewall is off",
-                    "policies.hostFirewall: true"
+                    "a spec without policies.hostFirewall: false"
                 ),
             _ => Error(
                 option,

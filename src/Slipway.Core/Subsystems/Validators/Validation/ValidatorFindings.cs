@@ -67,7 +67,7 @@ public static class ValidatorFindings
             yield return Warning(
                 "arguments",
                 "the RPC listens on 127.0.0.1 alone: without Talos' firewall, audit mode would open it to anyone",
-                "network.operatorCIDRs and policies.hostFirewall: true",
+                "a spec without policies.hostFirewall: false",
                 $"to take that risk, add {AgaveOption.RpcAddress} {AgaveArguments.AnyAddress} to the arguments"
             );
         }

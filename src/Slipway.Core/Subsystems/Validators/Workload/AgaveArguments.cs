@@ -42,20 +42,15 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     public CpuSet TakenCpus => CpusOf(AgaveOption.XdpCpus).Union(request.PinsPohByCpuId ? CpusOf(AgaveOption.PohCpu) : CpuSet.Empty);
 
     /// <summary>
-    /// True if an RPC that listens on all addresses is protected from unknown senders. This requires both Cilium's policies and the Talos
-    /// firewall. The policies alone are not enough: 'slipway policy audit' stops enforcing them immediately, and a node has none for a
-    /// while after it boots.
+    /// True if an RPC that listens on all addresses is protected from unknown senders. Cilium's policies are not enough, because audit mode
+    /// suspends them, and a node has none for a while after it boots.
     /// </summary>
-    public bool IsRpcGuarded => spec.Policies is { Enabled: true, Audit: false } && TalosFirewall.IsOn(spec, node);
+    public bool IsRpcGuarded => TalosFirewall.IsOn(spec);
 
     public bool IsRpcOnLoopback =>
         Find(AgaveOption.RpcAddress) is { } given ? given.Value == Loopback : !IsRpcGuarded && Find(AgaveOption.PublicRpc) is null;
 
-    /// <summary>
-    /// The TCP ports reserved for the RPC: the range that the network policies close to unknown senders, and the client's websocket port,
-    /// which is the RPC port + 1.
-    /// </summary>
-    public PortRange RpcPorts => spec.Policies.Rpc with { Last = Math.Max(spec.Policies.Rpc.Last, spec.Policies.Rpc.First + 1) };
+    public PortRange RpcPorts => InternalPorts.Rpc(spec.Policies);
 
     /// <summary>
     /// The first gossip port outside <see cref="RpcPorts"/>. Gossip also listens on TCP, so it would conflict with the RPC.

@@ -41,10 +41,7 @@ internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> chan
             case ["bash", "-c", _, EnforcementSwitch.Name, _, var seconds, _]:
                 Begin(node, pod, TimeSpan.FromSeconds(double.Parse(seconds, CultureInfo.InvariantCulture)));
                 break;
-            case ["cilium-dbg", "endpoint", "config", _, "PolicyAuditMode=Enabled"]:
-                End(node, pod);
-                break;
-            case ["cilium-dbg", "config", "PolicyAuditMode=Enabled"]:
+            case ["cilium-dbg", "endpoint", "config", _, "PolicyAuditMode=Enabled"] or ["cilium-dbg", "config", "PolicyAuditMode=Enabled"]:
                 End(node, pod);
                 lock (_gate)
                 {

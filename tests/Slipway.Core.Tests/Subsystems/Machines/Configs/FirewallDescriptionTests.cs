@@ -1,6 +1,6 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.Testing.Clusters;
 using static Slipway.Core.Tests.Engine.Plans.FirewallSpecs;
@@ -49,23 +49,25 @@ public sealed class FirewallDescriptionTests
     {
         var spec = CreateSpec(policies => policies);
 
-        var lines = Read(after).DescribeChangeFrom(Read(before), spec);
+        var lines = new FirewallText(spec, MemberAddresses.None).DescribeChange(Read(before), Read(after));
 
         Assert.Equal(["removes the firewall rule for ::/0: 9100/tcp", $"adds a firewall rule for {expected}: 9100/tcp"], lines);
 
-        FirewallAccess Read(string subnets) =>
-            FirewallAccess.Read(
+        FirewallChain Read(string subnets) =>
+            FirewallChain.Read(
                 spec,
-                $$"""
-                {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
-                ---
-                apiVersion: v1alpha1
-                kind: NetworkRuleConfig
-                name: metrics
-                portSelector: {ports: [9100], protocol: tcp}
-                ingress: [{{string.Join(", ", subnets.Split(' ').Select(subnet => $"{{subnet: '{subnet}'}}"))}}]
-                """
-            )!;
+                new(
+                    $$"""
+                    {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
+                    ---
+                    apiVersion: v1alpha1
+                    kind: NetworkRuleConfig
+                    name: metrics
+                    portSelector: {ports: [9100], protocol: tcp}
+                    ingress: [{{string.Join(", ", subnets.Split(' ').Select(subnet => $"{{subnet: '{subnet}'}}"))}}]
+                    """
+                )
+            );
     }
 
     [Fact]
@@ -74,7 +76,9 @@ public sealed class FirewallDescriptionTests
         var spec = CreateSpec(policies => policies);
         var moved = spec with { Network = spec.Network with { ServiceCidrs = ["10.112.0.0/12"] } };
 
-        var action = DescribeChange(CreateSpec(policies => policies with { HostFirewall = false }), moved);
+        // A rollback restores the firewall and the other settings in one action.
+        var open = Sample.Converged(Desired(CreateSpec(policies => policies with { HostFirewall = false })));
+        var action = FirewallDescription.DescribeByRules(ConfigPlanner.Workers(Desired(moved), open)[1]);
 
         Assert.Contains(action.Changes, change => change.After?.Contains("10.112.0.0/12", StringComparison.Ordinal) == true);
         Assert.StartsWith($"change Talos' firewall and {action.Changes.Count} other setting", action.Summary, StringComparison.Ordinal);

@@ -67,7 +67,7 @@ public sealed class AgentEffectsTests : RunTestBase
             node == "w2" && command.SequenceEqual(AgentQuestions.Endpoints) ? EndpointText.Host(mode, revision, revision) : null;
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
 
-        var stopped = await EnforcementStop.RunAsync(Fake.Context(journal), Cancel);
+        var stopped = await EnforcementStop.For(Fake.Context(journal)).RunAsync(dead: [], Cancel);
 
         Assert.Equal((isOpen, isOpen ? 0 : 1), (stopped.Nodes.Contains("w2"), stopped.Problems.Count));
     }
@@ -86,7 +86,7 @@ public sealed class AgentEffectsTests : RunTestBase
             };
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
 
-        var stopped = await EnforcementStop.RunAsync(Fake.Context(journal), Cancel);
+        var stopped = await EnforcementStop.For(Fake.Context(journal)).RunAsync(dead: [], Cancel);
 
         Assert.Equal((false, 0), (isInTrial, stopped.Problems.Count));
     }

@@ -129,19 +129,27 @@ public sealed class LockoutTests : RunTestBase
     }
 
     [Theory]
-    [InlineData(true, "audit-ingress", "Test enforced policies, Write the spec")]
-    [InlineData(true, "ingress", "Test enforced policies, Write the spec")]
-    [InlineData(false, "audit-ingress", "Test enforced policies, Write the spec, Restart Cilium's agents")]
-    public async Task Policy_enforce_runs_the_trial_before_any_change(bool isReleaseInAudit, string mode, string titles)
+    [InlineData(true, "audit-ingress", true, "policy-trial spec")]
+    [InlineData(true, "ingress", true, "policy-trial spec")]
+    [InlineData(false, "audit-ingress", true, "policy-trial spec cilium-agents")]
+    [InlineData(false, "none", false, "spec host-audit cilium-agents")]
+    public async Task Policy_enforce_tests_the_policies_before_they_drop_anything(
+        bool isReleaseInAudit,
+        string mode,
+        bool hasPolicies,
+        string added
+    )
     {
         var run = await StartInAuditAsync();
         var release = run.Facts.Cluster.Release! with { Values = new JsonObject { ["policyAuditMode"] = isReleaseInAudit } };
-        run.Facts.Cluster = run.Facts.Cluster with { Release = release };
+        var policies = run.Desired.Policies.Where(_ => hasPolicies).ToDictionary(policy => policy.Id, policy => policy.Content);
+        run.Facts.Cluster = run.Facts.Cluster with { Release = release, Objects = policies };
         _hostInAudit = EndpointText.Host(mode, 2, 2);
 
-        var phases = await EnforcePhases.CreateAsync(run, new("cluster.yaml", "before", "after", "edit"), Cancel);
+        var phases = await EnforceOperation.AddPhasesAsync(run, UpPhases.Phases, new("cluster.yaml", "before", "after", "edit"), Cancel);
 
-        Assert.Equal(titles, string.Join(", ", phases.Select(phase => phase.Title)));
+        Assert.Equal(added, string.Join(' ', phases.Except(UpPhases.Phases).Select(phase => phase.Id)));
+        Assert.Equal(hasPolicies ? "policy-trial" : "spec", phases.First(phase => phase.Planner is not null).Id);
     }
 
     [Fact]
@@ -157,7 +165,9 @@ public sealed class LockoutTests : RunTestBase
 
         async Task AssertRefusedAsync(string found)
         {
-            var error = await Assert.ThrowsAsync<SlipwayException>(() => EnforcePhases.CreateAsync(run, edit: null, Cancel));
+            var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+                EnforceOperation.AddPhasesAsync(run, UpPhases.Phases, edit: null, Cancel)
+            );
             Assert.Contains(found, error.Found, StringComparison.Ordinal);
         }
     }

@@ -53,7 +53,7 @@ public sealed class PolicySetTests
             [
                 .. PolicySet.For(spec).Select(manifest => manifest.Content.ToJsonString()),
                 AgentConfigJson.Render(spec, spec.Nodes.First(ValidatorNodes.Contains)),
-                .. FirewallRuleBuilder.Values(spec).Select(fact => fact.Value.ToString()),
+                .. new FirewallPatches().For(spec, spec.ControlPlanes.First()).Select(patch => patch.Text),
             ];
     }
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using Slipway.Cli;
 using Slipway.Cli.Composition;
 using Slipway.Core.Cilium;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Files;
+using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal.Kubernetes.Json;
@@ -257,7 +257,7 @@ public sealed class ServeManifestCommandTests
         Assert.All(session.Spec.Nodes, node =>
             Assert.Equal(
                 inCluster,
-                FirewallAccess.Read(session.Desired, node)!.Admits(session.Spec.Network.PodCidrs[0], "tcp", new PortRange(50000, 50000))
+                FirewallChain.Read(session.Spec, session.Desired.Configs[node.Name]).Admits("tcp", 50000, session.Spec.Network.PodCidrs[0])
             )
         );
 

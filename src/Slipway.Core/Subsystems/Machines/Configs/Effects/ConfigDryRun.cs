@@ -120,7 +120,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             .Node(node)
             .ApplyConfigurationAsync(
                 new ApplyRequest(
-                    ConfigPlanner.Wanted(desired, node, seen),
+                    ConfigPlanner.Wanted(desired, node, latest.Snapshot()),
                     ApplyMode.Auto,
                     seen.Mode == NodeMode.Maintenance,
                     DryRun: true,

@@ -1,42 +1,100 @@
+using Slipway.Core.Rollbacks.Effects;
+
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>
-/// Opens the other nodes' firewalls to the nodes of this run before they need access. Otherwise a new control plane could not join etcd.
-/// </summary>
+/// <summary>Carries out one step of the <see cref="FirewallPlanner"/>. Each node gets its current config with another firewall.</summary>
 internal sealed class FirewallsPhase(
+    Func<DesiredState, ObservedState, IEnumerable<FirewallChange>> plan,
+    Func<CancellationToken, Task> observe,
     NodeFacts facts,
     ConfigSender sender,
+    NetworkTrialRunner trials,
     DesiredState desired,
     IFacts latest,
     EffectRecorder effects,
     RunClock clock
 ) : Phase
 {
-    public static FirewallsPhase For(RunContext run) =>
-        new(NodeFacts.For(run), ConfigSender.For(run), run.Wanted, run.Facts, run.Effects, run.Clock);
+    /// <summary>Admits the nodes of this run everywhere before they need access. Otherwise a new control plane could not join etcd.</summary>
+    public static FirewallsPhase ForAdmissions(RunContext run) =>
+        Create(run, FirewallPlanner.Admit, token =>
+            NodeFacts.For(run).ObserveAsync(FirewallPlanner.Others(run.Wanted), ObservationDepth.Full, token)
+        );
 
-    public override Task ObserveAsync(CancellationToken cancellationToken)
-    {
-        // Each node is sent its current config with added rules, so the observed config must be up to date.
-        var planned = FirewallPlanner.FindOpenings(desired, latest.Snapshot()).Select(opening => opening.Node);
-        return facts.ObserveAsync(FirewallPlanner.Others(desired).Union(planned), ObservationDepth.Full, cancellationToken);
-    }
+    public static FirewallsPhase ForRules(RunContext run) => Create(run, FirewallPlanner.ReplaceRules, _ => Task.CompletedTask);
 
-    /// <summary>
-    /// Sends the configs with the extended firewall rules. The previous config is not saved for a rollback, because restoring it would cut
-    /// off nodes that have joined.
-    /// </summary>
-    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
-    {
-        var openings = FirewallPlanner.FindOpenings(desired, latest.Snapshot()).ToDictionary(opening => opening.Node.Name);
-        await Parallel.ForEachAsync(actions, clock.Parallel(cancellationToken), async (action, token) =>
+    public static FirewallsPhase ForCleanup(RunContext run) => Create(run, FirewallPlanner.CleanUp, async token =>
         {
-            var (node, _, config) = openings[action.Target];
-            await effects.EffectAsync(action, () => sender.SendAsync(node, config, NodeMode.Configured, ApplyMode.NoReboot, token));
+            if (!run.Effects.Done.IsEmpty)
+            {
+                await NodeFacts.For(run).ObserveAsync(run.Wanted.NodesInScope, ObservationDepth.Full, token);
+            }
+
+            await VacantAddresses.For(run).ObserveAsync(token);
         });
 
-        // Later phases start from the configs that the nodes have now.
-        var changed = actions.Select(action => openings[action.Target].Node).Where(node => desired.Concerns(node.Name));
-        await facts.ObserveAsync(changed, ObservationDepth.Full, cancellationToken);
+    public override async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        await observe(cancellationToken);
+        // The edit must start from the config that the node has now.
+        await facts.ObserveAsync([.. Plan().Select(change => change.Node)], ObservationDepth.Full, cancellationToken);
     }
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        var changes = Plan().ToDictionary(change => change.Node.Name);
+        var isAlone = actions.ToLookup(action => action.Trial is not null && changes[action.Target].Node.Role == NodeRole.ControlPlane);
+        foreach (var action in isAlone[true])
+        {
+            await ApplyAsync(action, changes[action.Target], cancellationToken);
+        }
+
+        await Parallel.ForEachAsync(isAlone[false], clock.Parallel(cancellationToken), async (action, token) =>
+            await ApplyAsync(action, changes[action.Target], token)
+        );
+
+        // Later phases start from the configs that the nodes have now.
+        await facts.ObserveAsync(actions.Select(action => changes[action.Target].Node), ObservationDepth.Full, cancellationToken);
+    }
+
+    public async Task SendAsync(FirewallChange change, CancellationToken cancellationToken)
+    {
+        if (change.Action.Trial is { } trial)
+        {
+            await trials.RunAsync(change.Node, change.Config.Text, trial, cancellationToken);
+        }
+
+        await sender.SendAsync(change.Node, change.Config.Text, NodeMode.Configured, ApplyMode.NoReboot, cancellationToken);
+    }
+
+    private static FirewallsPhase Create(
+        RunContext run,
+        Func<DesiredState, ObservedState, IEnumerable<FirewallChange>> plan,
+        Func<CancellationToken, Task> observe
+    ) =>
+        new(
+            plan,
+            observe,
+            NodeFacts.For(run),
+            ConfigSender.For(run),
+            NetworkTrialRunner.For(run),
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Clock
+        );
+
+    private IEnumerable<FirewallChange> Plan() => plan(desired, latest.Snapshot());
+
+    private Task ApplyAsync(PlannedAction action, FirewallChange change, CancellationToken cancellationToken) =>
+        effects.EffectAsync(action, () =>
+        {
+            // A change of addresses alone must not be rolled back, because that would cut off nodes that have joined.
+            if (action.Trial is not null)
+            {
+                FormerFiles.KeepConfig(effects, desired, latest.Nodes[change.Node.Name]);
+            }
+
+            return SendAsync(change, cancellationToken);
+        });
 }

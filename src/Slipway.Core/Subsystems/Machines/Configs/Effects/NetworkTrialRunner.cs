@@ -10,9 +10,9 @@ namespace Slipway.Core.Configs.Effects;
 /// Tests a node's new network settings in Talos' try mode, which reverts them automatically, even if this run is killed. Returns once a new
 /// connection shows that the config is active; it can then be applied permanently.
 /// </summary>
-internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, DesiredState desired, RunLog log, RunClock clock)
+internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, RunLog log, RunClock clock)
 {
-    public static NetworkTrialRunner For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Wanted, run.Log, run.Clock);
+    public static NetworkTrialRunner For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Log, run.Clock);
 
     /// <exception cref="SlipwayException">
     /// Unsafe: the node reverted the settings, because they were not confirmed in time: the node was unreachable, the config was not
@@ -116,7 +116,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             }
             else
             {
-                answer = Shortfall(node, seen);
+                answer = Shortfall(config, seen);
                 if (answer is null && started.IsWithin(trial.Length))
                 {
                     NodeConnector.Identify(node, seen);
@@ -150,9 +150,9 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         (seen.ActiveConfig ?? seen.Config) is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
 
     /// <summary>Describes a link that does not have its new MTU yet; null if there is no such link.</summary>
-    private string? Shortfall(NodeSpec node, NodeObservation seen)
+    private static string? Shortfall(Sensitive config, NodeObservation seen)
     {
-        var wanted = NodeIntentReader.Read(desired.Configs[node.Name].Reveal()).Links;
+        var wanted = NodeIntentReader.Read(config.Reveal()).Links;
         return seen
             .Links.Where(link => wanted.GetValueOrDefault(link.Name)?.Mtu is { } mtu && mtu != link.Mtu)
             .Select(link => $"a response, but {link.Name} still has MTU {link.Mtu} instead of {wanted[link.Name].Mtu}")

@@ -64,7 +64,15 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        var wanted = ConfigPlanner.Wanted(desired, node, before);
+        var observed = latest.Snapshot();
+        var wanted = ConfigPlanner.Wanted(
+            desired,
+            node,
+            observed with
+            {
+                Nodes = new Dictionary<string, NodeObservation>(observed.Nodes) { [node.Name] = before },
+            }
+        );
         Record(node, before, wanted);
         if (action.Kind == ActionKind.Execute)
         {

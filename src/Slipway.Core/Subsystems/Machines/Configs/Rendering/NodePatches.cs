@@ -20,10 +20,6 @@ internal static class NodePatches
             .. Hostname(config, request.Node.Name),
             .. InstallPatch.For(config, request),
             .. ClusterSettings(config, request),
-            .. FirewallRuleBuilder.DnsForPool(request.Spec, request.Node),
-            .. FirewallRuleBuilder.ForClientPorts(request.Spec, request.Node),
-            .. FirewallRuleBuilder.Openings(request.Spec, request.Node),
-            .. FirewallRuleBuilder.TalosApiForDaemon(request.Spec, request.Node),
         ];
         // Create one source per patch, because a patch may not contain the same document twice.
         return patches.Select(patch => new PatchSource($"cluster.yaml, node {request.Node.Name}", ConfigWriter.Write(patch))

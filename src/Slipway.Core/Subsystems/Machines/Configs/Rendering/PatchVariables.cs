@@ -30,7 +30,7 @@ internal static class PatchVariables
             ["labels"] = ValidatorNodes.LabelsOf(request.Node).Count > 0 ? "some" : "none",
             ["taints"] = request.Node.Taints.Count > 0 ? "some" : "none",
             ["scheduling"] = request.Spec.AllowsSchedulingOnControlPlanes ? "anywhere" : "workers",
-            ["firewall"] = TalosFirewall.IsOn(request.Spec, request.Node) ? "on" : "off",
+
             ["cpus"] = layout.ReservedCpus is null ? "shared" : "divided",
             ["cores"] = profile?.Cpus is { WholeCores: true } ? "whole" : "any",
             ["sysfs"] = layout.Sysfs.Count > 0 ? "some" : "none",

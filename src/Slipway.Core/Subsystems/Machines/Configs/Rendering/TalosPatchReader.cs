@@ -36,7 +36,6 @@ internal static class TalosPatchReader
         "jit",
         "agent",
         "stake",
-        "firewall",
     ];
 
     public static IReadOnlyList<TalosPatchFile> ReadAll()

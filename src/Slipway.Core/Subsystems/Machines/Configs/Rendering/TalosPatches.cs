@@ -15,7 +15,6 @@ internal static class TalosPatches
     /// <summary>Renders the patches that apply to a node, with the node's values filled in.</summary>
     public static IEnumerable<PatchSource> For(BaseConfig config, RenderRequest request)
     {
-        var firewall = request.Firewall ?? new FirewallPatches();
         var nodeValues = PatchVariables.Values(request);
         var main = CreateScope(config, request, request.Node.Interface);
         List<PatchScope> interfaces = [main];
@@ -27,7 +26,7 @@ internal static class TalosPatches
         foreach (var file in All)
         {
             List<PatchScope> scopes = file.IsPerInterface ? interfaces : [main];
-            foreach (var patch in scopes.SelectMany(scope => RenderFile(file, scope, nodeValues, firewall)))
+            foreach (var patch in scopes.SelectMany(scope => RenderFile(file, scope, nodeValues)))
             {
                 yield return patch;
             }
@@ -40,8 +39,7 @@ internal static class TalosPatches
     private static IEnumerable<PatchSource> RenderFile(
         TalosPatchFile file,
         PatchScope scope,
-        IReadOnlyDictionary<string, YamlNode> nodeValues,
-        FirewallPatches firewall
+        IReadOnlyDictionary<string, YamlNode> nodeValues
     )
     {
         var spec = scope.Request.Spec;
@@ -54,12 +52,7 @@ internal static class TalosPatches
 
         foreach (var variant in file.Variants.Where(variant => Applies(variant, scope, usesDocuments)))
         {
-            if (variant.When.ContainsKey("firewall"))
-            {
-                // The firewall's rules depend only on the spec, so all nodes share one rendering.
-                yield return firewall.Get(variant, spec, addressGroups => RenderVariant(file, variant, addressGroups, scope.Config));
-            }
-            else if (variant.Each is { } list)
+            if (variant.Each is { } list)
             {
                 foreach (var itemValues in PatchVariables.Each(list, scope.Request.Node, scope.Link))
                 {

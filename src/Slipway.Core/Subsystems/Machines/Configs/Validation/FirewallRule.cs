@@ -12,35 +12,14 @@ namespace Slipway.Core.Configs.Final;
 /// Checks that Talos' firewall leaves the required ports open. The firewall allows established connections, so neither a network trial nor
 /// the run would notice a closed port (Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go).
 /// </summary>
-/// <remarks>
-/// Up to Talos 1.13.9, established connections are allowed only if the default action is block. Otherwise a rule also drops the replies to
-/// the node's outgoing connections (siderolabs/talos#13926).
-/// </remarks>
 internal static class FirewallRule
 {
     private const int MaxSubnetsInHint = 8;
 
-    /// <summary>
-    /// A rule causes a warning if it covers at least this many ephemeral ports. A rule that covers fewer, such as the rule for the Talos
-    /// API, rarely drops a reply.
-    /// </summary>
-    private const int MinEphemeralOverlap = 100;
-
     private const string AnySource = "0.0.0.0/0";
 
-    /// <summary>The default range of source ports for outgoing connections on Linux.</summary>
-    private static readonly (int From, int To) s_ephemeralPorts = (32768, 60999);
-
-    private static readonly ReleaseVersion s_firstToPassReplies = new(1, 13, 10);
-
-    public static FirewallChain Read(ValidationContext config, RenderRequest request)
-    {
-        var documents = config.Documents.Where(document => document.Kind == "NetworkRuleConfig");
-        var rules = config
-            .Values("NetworkRuleConfig")
-            .Zip(documents, (rule, document) => request.Firewall?.Read(document, rule) ?? FirewallOpening.Read(rule));
-        return new FirewallChain(DefaultAction(config)?.Is("block") == true, [.. rules]);
-    }
+    public static FirewallChain Read(ValidationContext config, RenderRequest request) =>
+        FirewallChain.Read(config, request.Firewall is { } cache ? cache.Read : null);
 
     public static void Check(ValidationContext config, RenderRequest request)
     {
@@ -53,6 +32,7 @@ internal static class FirewallRule
         CheckLoadBalancer(config, request, chain);
         var firewall = new NodeFirewall(chain, DefaultAction(config), request.Spec.Talos);
         CheckDroppedReplies(firewall);
+        CheckDenyLists(config, request, chain);
 
         var hasKubeSpan = NodeNetworkReader.Read(config.Documents, request.Node.Address).HasKubeSpan;
         if (!hasKubeSpan)
@@ -79,13 +59,43 @@ internal static class FirewallRule
             return;
         }
 
-        foreach (var rule in firewall.Chain.Rules.Where(rule => !rule.Admits(AnySource) && rule.Ports.Any(OverlapsEphemeralPorts)))
+        var restricting = firewall.Chain.Rules.Where(rule => !rule.Admits(AnySource));
+        foreach (var rule in restricting.Where(rule => rule.Ranges.Any(ports => EphemeralPorts.AreBrokenBy(ports, firewall.Talos))))
         {
             rule.Document.Warning(
                 $"Talos {firewall.Talos} also drops replies to connections of the node itself on ports "
-                    + $"{s_ephemeralPorts.From}-{s_ephemeralPorts.To}, such as DNS and image pulls (siderolabs/talos#13926)",
-                $"ports below {s_ephemeralPorts.From}, or ingress: block in a NetworkDefaultActionConfig"
+                    + $"{EphemeralPorts.Range.Text}, such as DNS and image pulls (siderolabs/talos#13926)",
+                $"ports below {EphemeralPorts.Range.First}, or ingress: block in a NetworkDefaultActionConfig"
             );
+        }
+    }
+
+    /// <summary>Rejects a user's deny list that the default action block would turn into an opening of restricted ports.</summary>
+    private static void CheckDenyLists(ValidationContext config, RenderRequest request, FirewallChain chain)
+    {
+        if (!chain.Blocks || !TalosFirewall.Blocks(request.Spec, request.Node))
+        {
+            return;
+        }
+
+        var restricted = chain.Rules.Where(rule => !IngressRule.Everybody.Any(rule.Subnets.Contains)).ToList();
+        foreach (var (document, rule) in config.Documents.Where(FirewallChain.IsRule).Zip(chain.Rules))
+        {
+            var opened = restricted.Where(other => other.Protocol == rule.Protocol).SelectMany(other => other.Ranges);
+            if (
+                rule is { IsDenyList: true, IsSlipways: false }
+                && opened.FirstOrDefault(ports => rule.Ranges.Any(ports.Overlaps)) is { } ports
+            )
+            {
+                config.Fault(
+                    FaultScope.Configs,
+                    document.Root,
+                    document.Label,
+                    $"this rule would open port {ports.Text}/{rule.Protocol} to everybody whom it does not exclude, because the node blocks by default",
+                    "a rule for ports that everybody may reach",
+                    "to block addresses, remove the rule and list them in policies.denyCIDRs"
+                );
+            }
         }
     }
 
@@ -164,7 +174,7 @@ internal static class FirewallRule
             return;
         }
 
-        var list = TalosFirewall.IsOn(request.Spec, request.Node)
+        var list = TalosFirewall.Blocks(request.Spec, request.Node)
             ? "network.operatorCIDRs"
             : "the ingress of your NetworkRuleConfig for that port";
         config.Add(
@@ -178,9 +188,6 @@ internal static class FirewallRule
             )
         );
     }
-
-    private static bool OverlapsEphemeralPorts((int From, int To) ports) =>
-        Math.Min(ports.To, s_ephemeralPorts.To) - Math.Max(ports.From, s_ephemeralPorts.From) >= MinEphemeralOverlap;
 
     private static IEnumerable<int> Ports(FirewallNeed need) => Enumerable.Range(need.Ports.First, need.Ports.Last - need.Ports.First + 1);
 
@@ -204,7 +211,7 @@ internal static class FirewallRule
     /// </param>
     private sealed record NodeFirewall(FirewallChain Chain, ConfigValue? DefaultAction, ReleaseVersion Talos)
     {
-        public bool DropsReplies => !Chain.Blocks && Talos < s_firstToPassReplies;
+        public bool DropsReplies => !Chain.Blocks && Talos < EphemeralPorts.FirstToPassReplies;
     }
 }
 
@@ -227,7 +234,7 @@ internal sealed record FirewallSource(string Name, IReadOnlyList<IReadOnlyList<s
 }
 
 /// <summary>
-/// The ports that a cluster requires. The spec's host firewall opens these and a few more (talos-patches/97-host-firewall.yaml).
+/// The ports that a cluster requires. <see cref="IngressRules"/> opens these and a few more.
 /// </summary>
 internal static class FirewallNeeds
 {

@@ -6,8 +6,7 @@ namespace Slipway.Core.Configs.Final;
 
 /// <summary>
 /// Warns if a link from a config patch, such as a storage NIC, can take over the cluster's traffic. Without subnets, the kubelet and etcd
-/// use the node's lowest address (siderolabs/talos#9030). Slipway does not set the subnets automatically, because that would move a running
-/// cluster to another network.
+/// use the node's lowest address (siderolabs/talos#9030). A node then stays on the subnet that it has started with.
 /// </summary>
 internal static class NodeIpRule
 {

@@ -13,81 +13,24 @@ namespace Slipway.Core.Policies.Effects;
 /// to repeat, and does not use the Talos API, which the policies may have blocked.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EnforcementStop
+internal sealed class EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock)
 {
     /// <summary>
     /// The time allowed for an agent to regenerate all its endpoints. Their previous eBPF programs drop packets until then.
     /// </summary>
     private static readonly TimeSpan s_rebuilding = TimeSpan.FromMinutes(1);
 
-    private readonly ICluster _kubernetes;
-    private readonly EffectRecorder _effects;
-    private readonly RunClock _clock;
-
-    internal EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock)
-    {
-        _kubernetes = kubernetes;
-        _effects = effects;
-        _clock = clock;
-    }
-
-    /// <summary>The plan to approve when this is the only change.</summary>
-    public static Plan Plan { get; } =
-        new(
-            [
-                new PlannedAction
-                {
-                    Phase = PhaseIds.Cilium,
-                    Target = CiliumPlanner.Target,
-                    TargetKind = TargetKind.Release,
-                    Kind = ActionKind.Update,
-                    Cost = ActionCost.Live,
-                    Summary = "stop enforcing policies on all nodes",
-                    Consequences = ["all traffic that network policies blocked is allowed again; Talos' firewall stays as it is"],
-                },
-            ],
-            []
-        );
-
-    internal static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects, run.Clock);
-
-    /// <summary>Stops enforcement as a standalone command, outside of an 'up' run.</summary>
-    public static Task<StoppedEnforcement> RunAsync(RunContext run, CancellationToken cancellationToken) =>
-        RunAsync(run, [], cancellationToken);
-
-    /// <param name="openRpc">Nodes that keep enforcing, because only the network policies protect their validator's RPC port.</param>
-    internal static async Task<StoppedEnforcement> RunAsync(
-        RunContext run,
-        IReadOnlyList<string> openRpc,
-        CancellationToken cancellationToken
-    )
-    {
-        var started = run.Clock.Now;
-        run.Log.Phase = PhaseIds.Cilium;
-        var stopped = await EnforcementStop.For(run).RunAsync(openRpc, [], cancellationToken);
-        // Report that the run has finished, or the next run would treat it as interrupted.
-        run.Log.Report(
-            new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, started.Age) { Time = run.Ports.Time.GetUtcNow() }
-        );
-        return stopped;
-    }
+    public static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects, run.Clock);
 
     /// <param name="dead">The Kubernetes names of the nodes that are down and must be skipped.</param>
-    internal Task<StoppedEnforcement> RunBesideAsync(IReadOnlyList<string> dead, CancellationToken cancellationToken) =>
-        RunAsync([], dead, cancellationToken);
-
-    private async Task<StoppedEnforcement> RunAsync(
-        IReadOnlyList<string> openRpc,
-        IReadOnlyList<string> dead,
-        CancellationToken cancellationToken
-    )
+    public async Task<StoppedEnforcement> RunAsync(IReadOnlyList<string> dead, CancellationToken cancellationToken)
     {
         // Allow all DNS names first, because audit mode does not affect DNS rules.
         var opened = new List<PolicyVersion>();
         var names = await FindProblemAsync(() => AllowNamesAsync(opened, cancellationToken));
-        var agents = await AgentPods.FindByNodeAsync(_kubernetes, cancellationToken);
+        var agents = await AgentPods.FindByNodeAsync(kubernetes, cancellationToken);
         var told = await InParallel.SelectAsync(
-            [.. agents.Where(agent => !openRpc.Contains(agent.Key) && !dead.Contains(agent.Key))],
+            [.. agents.Where(agent => !dead.Contains(agent.Key))],
             async (agent, token) => (agent.Key, Problem: await FindProblemAsync(() => StopAsync(agent.Key, agent.Value, token))),
             cancellationToken
         );
@@ -102,10 +45,6 @@ public sealed class EnforcementStop
             [
                 .. names is null ? (string[])[] : [$"DNS names of Jupiter's pods: {names}"],
                 .. nodes.Where(node => node.Problem is not null).Select(node => $"{node.Key}: {node.Problem}"),
-                .. openRpc.Select(node =>
-                    $"{node}: not switched: its validator's RPC listens on all addresses, and would be open to anyone without Talos' "
-                    + "firewall; to accept that, run 'slipway policy audit --allow-open-rpc'"
-                ),
             ]
         );
     }
@@ -114,14 +53,14 @@ public sealed class EnforcementStop
     {
         foreach (var (apiVersion, kind) in PolicySet.Kinds)
         {
-            foreach (var (id, live) in await _kubernetes.OwnedAsync(apiVersion, kind, cancellationToken))
+            foreach (var (id, live) in await kubernetes.OwnedAsync(apiVersion, kind, cancellationToken))
             {
                 var policy = FormerPolicy.Create(id, live);
                 if (AuditedPolicies.AllowAllNames(policy) is var open && open != policy)
                 {
-                    await _effects.StepAsync($"{id}", "allow all DNS names", async () =>
+                    await effects.StepAsync($"{id}", "allow all DNS names", async () =>
                     {
-                        var stored = await _kubernetes.ApplyAsync(PolicyStamp.Add(open, live), cancellationToken);
+                        var stored = await kubernetes.ApplyAsync(PolicyStamp.Add(open, live), cancellationToken);
                         opened.Add(PolicyStamp.ReadVersion(new(id, stored)));
                     });
                 }
@@ -130,9 +69,9 @@ public sealed class EnforcementStop
     }
 
     private Task StopAsync(string node, ClusterPod agent, CancellationToken cancellationToken) =>
-        _effects.StepAsync(node, "stop enforcing policies", async () =>
+        effects.StepAsync(node, "stop enforcing policies", async () =>
         {
-            var interview = new AgentQueries(_kubernetes, agent, null);
+            var interview = new AgentQueries(kubernetes, agent, null);
             // Switch the host endpoint separately. During an enforcement trial it enforces policies although the agent-wide audit option is
             // enabled, so setting that option would not stop it.
             var own = (await interview.AskHostAsync(cancellationToken)).Value?.FirstOrDefault(endpoint => endpoint.IsHost);
@@ -150,8 +89,8 @@ public sealed class EnforcementStop
     /// <returns>Null once the agent no longer enforces any policy; otherwise the reason why it may still drop packets.</returns>
     private async Task<string?> AwaitAuditAsync(ClusterPod pod, List<PolicyVersion> opened, CancellationToken cancellationToken)
     {
-        var agent = new AgentQueries(_kubernetes, pod, null);
-        return await _clock.AttemptsAsync(s_rebuilding, cancellationToken).UntilAsync(LookAsync, cancellationToken) is { } found
+        var agent = new AgentQueries(kubernetes, pod, null);
+        return await clock.AttemptsAsync(s_rebuilding, cancellationToken).UntilAsync(LookAsync, cancellationToken) is { } found
             ? $"its agent accepted the command, but may still drop packets: {found}; run 'slipway policy audit' again"
             : null;
 
@@ -179,7 +118,7 @@ public sealed class EnforcementStop
     }
 
     /// <summary>Returns the error message instead of throwing, so that one failure does not leave the other nodes enforcing.</summary>
-    private static async Task<string?> FindProblemAsync(Func<Task> open)
+    public static async Task<string?> FindProblemAsync(Func<Task> open)
     {
         try
         {

@@ -63,7 +63,7 @@ internal sealed class PoliciesPhase(
     {
         await KeepAsync(cancellationToken);
         var dead = desired.LeftOut.Select(latest.Cluster.NodeFor).Where(node => node is { IsLost: true }).Select(node => node!.Name);
-        foreach (var problem in (await stop.RunBesideAsync([.. dead], cancellationToken)).Problems)
+        foreach (var problem in (await stop.RunAsync([.. dead], cancellationToken)).Problems)
         {
             log.Notice($"still enforces policies until Cilium's agent restarts: {problem}", warning: true);
         }
