@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>Chooses the tunnel, masquerading and load balancer modes from the networks that the machines report.</summary>
+/// <summary>Chooses the tunnel, its encryption and the load balancer mode from the networks that the machines report.</summary>
 internal static class DraftRouting
 {
     public static void WriteTunnel(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
@@ -24,7 +24,12 @@ internal static class DraftRouting
         var hasTunnel = FindRoutedPair(machines.Select(machine => machine.Cluster)) is not null;
         lines.Append(2, $"masquerade: {masquerade.ToString().ToLowerInvariant()}");
         lines.Append(2, "hostRouting: auto");
-        if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)
+        if (hasTunnel && machines.Any(machine => Address(machine.Cluster) is { } own && !Cidr.Host(own.Address).IsPrivate))
+        {
+            lines.Comment(2, "The tunnel crosses public networks, so WireGuard encrypts and authenticates the traffic between pods.");
+            lines.Append(2, "values: {encryption: {enabled: true, type: wireguard}}");
+        }
+        else if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)
         {
             lines.Comment(
                 2,

@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Fit;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
@@ -97,6 +98,27 @@ public sealed class HostedInitTests
         Assert.Single(spec.Nodes[0].Patches);
     }
 
+    [Theory]
+    [InlineData("203.0.113", true)]
+    [InlineData("10.7.0", false)]
+    public async Task A_tunnel_across_public_addresses_is_encrypted(string network, bool isEncrypted)
+    {
+        var spec = await DraftAsync(index =>
+            [
+                new(First)
+                {
+                    Addresses = [$"{network}.1{index}/32"],
+                    Routes = [($"{network}.1/32", null), ("", $"{network}.1")],
+                    DnsServers = ["198.51.100.53"],
+                },
+            ]
+        );
+
+        Assert.Equal(TunnelProtocol.Vxlan, spec.Network.Tunnel);
+        Assert.Equal(isEncrypted, $"{CiliumValues.For(spec)["encryption"]?["type"]}" == "wireguard");
+        Assert.Empty(NetworkFit.Check(spec, "cluster.yaml"));
+    }
+
     private static async Task<ClusterSpec> DraftAsync(Func<int, IReadOnlyList<HostedLink>> hosted)
     {
         using var clock = VirtualClock.Leaping();
@@ -110,7 +132,8 @@ public sealed class HostedInitTests
             Hosted = hosted,
         };
         await using var host = await RehearsalHost.StartAsync(options, TestContext.Current.CancellationToken);
-        var draft = await CliRun.StartAsync("init", "--nodes", string.Join(',', host.Nodes.Select(machine => machine.Address)));
+        var nodes = string.Join(',', host.Nodes.Select(machine => machine.Address));
+        var draft = await CliRun.StartAsync("init", "--offline", "--nodes", nodes);
         Assert.True(draft.ExitCode == 0, draft.Error);
 
         using var folder = new CommandFolder(draft.Out);
