@@ -68,9 +68,10 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         }
 
         var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, cluster.Cluster));
+        string[] enforced = cluster.DefersOwnPolicies ? [cluster.DescribeForeignPolicies()] : [];
         return new(desired, [.. nodes], new(access, cluster))
         {
-            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. DescribeMissingPolicies(desired)],
+            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. enforced, .. DescribeMissingPolicies(desired)],
         };
     }
 

@@ -24,6 +24,8 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
 {
     private readonly ConcurrentQueue<string> _unread = [];
 
+    private readonly List<ManifestId> _foreignPolicies = [];
+
     /// <summary>The client of each node that was observed, by the name in its observation.</summary>
     private readonly Dictionary<string, ITalosNode> _clients = [];
 
@@ -83,6 +85,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         return new LiveCluster(await InParallel.SelectAsync(nodes, AddHardwareAsync, cancellationToken), secrets, cluster)
         {
             Unread = [.. _unread],
+            ForeignPolicies = _foreignPolicies,
             Unreachable =
             [
                 .. unreachable.Select(node =>
@@ -207,6 +210,12 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
                 {
                     owned[id] = live;
                 }
+            }
+
+            foreach (var (apiVersion, kind) in PolicySet.Kinds.Union([("networking.k8s.io/v1", "NetworkPolicy")]))
+            {
+                var policies = await kubernetes.ObjectsAsync(apiVersion, kind, cancellationToken);
+                _foreignPolicies.AddRange(policies.Select(policy => policy.Id).Except(owned.Keys));
             }
 
             var release = await CiliumFacts.FindReleaseAsync(kubernetes, CiliumOwner.Slipway, cancellationToken);

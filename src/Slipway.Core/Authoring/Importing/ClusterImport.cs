@@ -30,13 +30,23 @@ public static class ClusterImport
 
         var output = new ImportOutput();
         var cluster = chosen.Mtu is { } mtu ? MtuChangePrediction.Apply(running, mtu, output) : running;
+        if (cluster.NeedsNewCilium)
+        {
+            cluster = cluster with { Nodes = [.. cluster.Nodes.Select(RemoveCniSettings)] };
+        }
+
         var draft = new ImportDraft(cluster, chosen);
         if (cluster.NeedsNewCilium)
         {
             var masquerade = draft.Draft.Masquerade.ToString().ToLowerInvariant();
             output.Note(
                 $"'slipway up' installs Cilium {draft.Draft.Cilium} (cilium.version) with the masquerading mode {masquerade} "
-                    + "(cilium.masquerade), and the network policies. It cannot downgrade Cilium later"
+                    + "(cilium.masquerade). It cannot downgrade Cilium later"
+            );
+            output.Note(
+                cluster.DefersOwnPolicies
+                    ? $"{cluster.DescribeForeignPolicies()}. Slipway's policies stay disabled until you run 'slipway policy enforce'"
+                    : "the network policies start in audit mode, and drop nothing until you run 'slipway policy enforce'"
             );
         }
 
@@ -45,6 +55,19 @@ public static class ClusterImport
             ReplacesNetworking = LiveCilium.ReplacesTalosNetworking(cluster.Cluster),
         };
         return chosen == DraftChoices.None ? imported : imported with { Draft = draft.Draft };
+    }
+
+    /// <summary>Removes the settings of the CNI that Cilium replaces. Talos rejects them in a config that installs no CNI.</summary>
+    private static LiveNode RemoveCniSettings(LiveNode node)
+    {
+        if (node.Read.Find(ConfigDocument.LegacyKind, "cluster.network.cni.name").Text() is null or "none")
+        {
+            return node;
+        }
+
+        var patch = new PatchSource("cni", "cluster: {network: {cni: {$patch: delete}}}");
+        var config = ConfigPatcher.Apply("config", node.Config.Reveal(), [patch], node.Talos).Config;
+        return node.WithObservation(node.Seen with { Config = config ?? node.Config });
     }
 
     private static ImportedSpec Create(LiveCluster cluster, ImportedSpecBuilder tree, ImportOutput output)

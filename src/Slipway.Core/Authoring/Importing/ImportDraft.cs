@@ -127,12 +127,6 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
         var validator = (YamlMappingNode)Root.FindPath("validators").Maps().Single().Copy();
         // A draft renames a node whose name begins with a digit, but a running node keeps its name.
         validator.Put("nodes", YamlBuilder.Texts(DraftValidator.ChooseNodes(Draft.Nodes).Select(node => node.Observation.Name)));
-        if (spec.FindPath("policies.enabled").Text() == "false" || spec.FindPath("policies.audit").Text() != "false")
-        {
-            // Omit the RPC Service, because the RPC listens only on loopback until network policies are enforced.
-            validator.Put("rpcService", null);
-        }
-
         spec.Put("validators", YamlBuilder.List([validator]));
     }
 

@@ -168,12 +168,23 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
 
     /// <summary>
     /// Writes the 'policies' section. Existing network policies are kept, since they outlive an uninstalled Cilium. A new Cilium starts in
-    /// audit mode.
+    /// audit mode, unless that would suspend policies of other owners.
     /// </summary>
-    private YamlNode? Policies() =>
-        Drafted is not null && !_policies.Any
-            ? Drafted.FindPath("policies")?.Copy()
-            : LivePolicies.NotEmpty(_policies.Section(_cilium.IsAudit || Drafted is not null, HasFirewall));
+    private YamlMappingNode Policies()
+    {
+        var audit = cluster.NeedsNewCilium ? !cluster.DefersOwnPolicies : _cilium.IsAudit;
+        var section =
+            Drafted is not null && !_policies.Any
+                ? (YamlMappingNode)Drafted.FindPath("policies")!.Copy()
+                : _policies.Section(audit, HasFirewall);
+        if (cluster.DefersOwnPolicies)
+        {
+            section.Put("enabled", YamlBuilder.False);
+        }
+
+        section.Put("audit", audit ? YamlBuilder.True : YamlBuilder.False);
+        return section;
+    }
 
     private YamlMappingNode Cilium(SpecChoices choices)
     {

@@ -24,6 +24,15 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
     /// <summary>The networks from which this computer reaches the nodes, for network policies that do not exist yet.</summary>
     internal IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
+    /// <summary>The Kubernetes NetworkPolicies and Cilium policies that Slipway does not own.</summary>
+    internal IReadOnlyList<ManifestId> ForeignPolicies { get; init; } = [];
+
+    /// <summary>
+    /// True if a new Cilium must enforce from the start, because audit mode would suspend <see cref="ForeignPolicies"/>. Slipway's own
+    /// policies then stay disabled, because they have not been tested with the cluster's traffic.
+    /// </summary>
+    internal bool DefersOwnPolicies => NeedsNewCilium && ForeignPolicies.Count > 0;
+
     /// <summary>True if Kubernetes shows that no Cilium runs, so there are no routing or NAT settings to keep.</summary>
     internal bool NeedsNewCilium =>
         Cluster is { ApiReady: true, Release: null, HasReadyAgents: false }
@@ -47,6 +56,10 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
             return new ReleaseVersion(1, TalosRelease.ForVersion(Nodes[0].Talos)?.KubernetesLast ?? 34, 0);
         }
     }
+
+    internal string DescribeForeignPolicies() =>
+        "Cilium enforces the cluster's own network policies from the start: "
+        + ShortList.Names([.. ForeignPolicies.Select(id => $"{id}")], 10);
 
     /// <summary>Returns the node's address in Kubernetes, or that of its Talos API if Kubernetes reports none.</summary>
     internal string FindKubeletAddress(LiveNode node)

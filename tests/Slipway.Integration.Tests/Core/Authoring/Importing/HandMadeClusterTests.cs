@@ -43,7 +43,6 @@ public sealed class HandMadeClusterTests
                 "{apiVersion: v1alpha1, kind: HostnameConfig, auto: off, hostname: node3.example.test}",
             ]
         );
-        await AssertValidatorCanBeAddedAsync(cluster);
         await cluster.InstallCiliumAsync([
             .. s_onTalos,
             "ipam.mode=kubernetes",
@@ -92,6 +91,7 @@ public sealed class HandMadeClusterTests
         Assert.Equal(spec.Workers.Select(node => node.Name), Assert.Single(spec.Validators).Nodes);
         Assert.All(spec.Workers, node => Assert.Contains("ledger", node.Disks.Keys));
         Assert.Contains("--no-port-check", text, StringComparison.Ordinal);
+        Assert.Equal((true, true, true), (spec.Policies.Enabled, spec.Policies.Audit, spec.Validators[0].HasRpcService));
     }
 
     private static async Task AssertOtherOwnersKeepCiliumAsync(HandMadeCluster cluster)
@@ -129,7 +129,10 @@ public sealed class HandMadeClusterTests
         );
 
         Assert.Contains("kube-flannel", await cluster.SlipwayAsync(ExitCodes.Ok, "import", "--dir", "flannel"), StringComparison.Ordinal);
-        Assert.Matches("(?s)tunnel: none.*enabled: true", await File.ReadAllTextAsync(cluster["flannel/cluster.yaml"], Cancel));
+        Assert.Matches(
+            "(?s)tunnel: none.*enabled: true.*audit: true",
+            await File.ReadAllTextAsync(cluster["flannel/cluster.yaml"], Cancel)
+        );
         var refused = await cluster.SlipwayAsync(ExitCodes.Unsafe, "up", "-f", "flannel/cluster.yaml", "--yes");
         Assert.Contains("Cilium replaces kube-system/kube-flannel and kube-system/kube-proxy", refused, StringComparison.Ordinal);
 
@@ -148,6 +151,28 @@ public sealed class HandMadeClusterTests
         Assert.Contains("apps/kube-proxy", await cluster.KubectlAsync("get", "daemonsets", "-o", "name"), StringComparison.Ordinal);
 
         await AssertValidatorIsNamedAsync(cluster);
+    }
+
+    [Fact]
+    public async Task A_new_Cilium_enforces_the_clusters_own_policies_and_the_settings_of_flannel_are_dropped()
+    {
+        await using var cluster = new HandMadeCluster();
+        const string Flannel = "{cluster: {network: {cni: {name: flannel, flannel: {extraArgs: [--iface=eth0]}}}}}";
+        await cluster.CreateAsync("hand", ["--config-patch", Flannel], ["", "", ""]);
+        await AssertValidatorCanBeAddedAsync(cluster);
+        const string Policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny}, spec: {podSelector: {}}}";
+        await File.WriteAllTextAsync(cluster["deny.yaml"], $"---\n{Policy}", Cancel);
+        await cluster.KubectlAsync("apply", "--server-side", "-f", cluster["deny.yaml"]);
+
+        var exported = await cluster.SlipwayAsync(ExitCodes.Ok, "export");
+        var imported = await cluster.SlipwayAsync(ExitCodes.Ok, "import", "--dir", "imported");
+
+        Assert.All([exported, imported], said => Assert.Contains("NetworkPolicy/kube-system/deny", said, StringComparison.Ordinal));
+        Assert.Contains("'slipway policy enforce", imported, StringComparison.Ordinal);
+        var policies = SpecReader.Read(Spec, await File.ReadAllTextAsync(cluster[Spec], Cancel)).Spec!.Policies;
+        Assert.Equal((false, false, 8030), (policies.Enabled, policies.Audit, policies.Gossip.Last));
+        Assert.DoesNotContain("policyAuditMode: true", await File.ReadAllTextAsync(cluster["exported/cilium/values.yaml"], Cancel));
+        await cluster.SlipwayAsync(ExitCodes.Ok, "up", "-f", Spec, "--yes", "--allow-pod-network-outage");
     }
 
     private static async Task AssertValidatorIsNamedAsync(HandMadeCluster cluster)
