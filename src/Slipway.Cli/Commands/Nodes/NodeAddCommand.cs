@@ -33,7 +33,8 @@ internal sealed class NodeAddCommand : SlipwayCommand
     private readonly Option<string?> _profile = new("--profile")
     {
         Description =
-            "a profile in the spec, or a validator client such as agave; for a client, each worker gets a profile that fits its hardware",
+            "a profile in the spec, a validator client such as agave, or none; for a client, each worker gets a profile that fits its "
+            + "hardware (default: the profile of another worker, if it fits)",
         HelpName = "name",
     };
 
@@ -48,7 +49,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway node add 10.0.0.22 --profile agave", "add a worker to cluster.yaml; 'slipway up' then installs it"),
+        new("slipway node add 10.0.0.22", "add a worker to cluster.yaml; 'slipway up' then installs it"),
         new("slipway node add 10.0.0.14-15 --control-plane --dry-run", "print the entries for two more control planes"),
     ];
 

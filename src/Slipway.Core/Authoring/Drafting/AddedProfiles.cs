@@ -18,7 +18,10 @@ internal sealed class AddedProfiles
     /// <summary>The new profile of each worker that none of the spec's profiles suits.</summary>
     private readonly Dictionary<DraftNode, DraftProfile> _drafted = new(ReferenceEqualityComparer.Instance);
 
-    /// <param name="requested">The name of a profile in the spec or of a client; null for no profile.</param>
+    /// <summary>The profile that each worker takes over from the spec's workers, if no profile was requested.</summary>
+    private readonly Dictionary<DraftNode, string?> _inherited = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="requested">The name of a profile in the spec or of a client; null for the profile of each worker's equals.</param>
     public AddedProfiles(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? requested)
     {
         _spec = spec;
@@ -34,6 +37,11 @@ internal sealed class AddedProfiles
             {
                 _drafted[node] = profile;
             }
+        }
+
+        foreach (var node in nodes.Where(node => requested is null && node is { Role: NodeRole.Worker, MissingCpuFlags.Count: 0 }))
+        {
+            _inherited[node] = FindProfileOfEquals(node, proposed.GetValueOrDefault(node)?.Nic);
         }
     }
 
@@ -51,11 +59,10 @@ internal sealed class AddedProfiles
     }
 
     /// <summary>Returns the value of the node's key <c>profile</c>; null for none.</summary>
-    public string? Choose(DraftNode node) => FindReusable(node)?.Name ?? _drafted.GetValueOrDefault(node)?.Name ?? _requested;
+    public string? Choose(DraftNode node) =>
+        FindReusable(node)?.Name ?? _drafted.GetValueOrDefault(node)?.Name ?? _requested ?? _inherited.GetValueOrDefault(node);
 
-    /// <summary>
-    /// Explains why a worker gets no reserved CPUs. Returns null if it gets them, or if no client was requested and no profile fits.
-    /// </summary>
+    /// <summary>Explains why a worker gets no reserved CPUs. Returns null if it gets them, or if there is nothing to suggest.</summary>
     public string? ExplainMissingLayout(DraftNode node)
     {
         var name = node.Observation.Name;
@@ -74,15 +81,33 @@ internal sealed class AddedProfiles
             return $"{name} gets the built-in profile {chosen}, which reserves no CPUs: {reason}";
         }
 
-        if (_fitting.GetValueOrDefault(node) is not [var fitting, ..])
-        {
-            return null;
-        }
-
         var filter = _spec.Xdp.Mode == FilterMode.Off ? "" : ", and therefore no XDP filter";
         var state = chosen is null ? $"{name} gets no profile{filter}" : $"{name} gets the profile {chosen}, which reserves no CPUs";
+        if (_fitting.GetValueOrDefault(node) is not [var fitting, ..])
+        {
+            return chosen is null && TunedWorkers.FirstOrDefault() is { } other
+                ? $"{state}: no other worker's profile fits its hardware. To tune the node, remove its entry, and add it with "
+                    + $"--profile {other.Client.Text()}"
+                : null;
+        }
+
         return $"{state}. To tune the node for {fitting.Client.Text()}, set 'profile: {fitting.Name}' in its entry; that profile fits "
             + "the hardware";
+    }
+
+    private IEnumerable<NodeSpec> TunedWorkers => _spec.Workers.Where(worker => worker.Client != ValidatorClient.None);
+
+    /// <summary>Finds another worker's profile that fits the node. A profile without a CPU layout fits any number of CPUs.</summary>
+    /// <param name="nic">Null if the node's NIC was not examined.</param>
+    private string? FindProfileOfEquals(DraftNode node, DraftNic? nic)
+    {
+        var withLayout = _fitting.GetValueOrDefault(node)?.Find(profile => TunedWorkers.Any(worker => worker.Profile == profile.Name));
+        return withLayout?.Name
+            ?? TunedWorkers
+                .FirstOrDefault(worker =>
+                    worker.Layout?.Cpus is null && (worker.Layout is null || nic is null || FitsNic(worker.Layout, nic))
+                )
+                ?.Profile;
     }
 
     private ProfileSpec? FindReusable(DraftNode node) => _fitting.GetValueOrDefault(node)?.Find(profile => profile.Client == _client);
