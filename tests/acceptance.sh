@@ -59,6 +59,10 @@ await_daemon() {
 step_init() {
   "$slipway" init --nodes "$nodes" --name acceptance --control-planes 1 --filter guard \
     ${cilium:+--cilium-version "$cilium"} "$@" >cluster.yaml
+  # Simulated machines get a stub of the filter, but this run tests the real installer.
+  edit 's#example/slipway-xdp##'
+  # The step 'policies' tests the change from audit mode to enforcement.
+  edit 's/^  audit: false$/  audit: true/'
 }
 
 step_installer() {

@@ -63,9 +63,8 @@ started+=($!)
 await grep -q "press Ctrl-C" lab.log
 nodes="$(grep -oP -- '--nodes \K\S+' lab.log)"
 cd lab
-# The simulated image factory has the filter, so no installer is built.
 slipway init --nodes "$nodes" --offline --image registry.example/agave:v4.5.0 --cluster mainnet \
-  --vote-account YourVoteAccount1111111111111111111111111111 | sed '/^talos:/a\  extensions: [example/slipway-xdp]' >cluster.yaml
+  --vote-account YourVoteAccount1111111111111111111111111111 >cluster.yaml
 slipway up --identity practice-key.json --yes --progress none >up.log
 slipway validator switch main --yes --progress none >switch.log
 slipway serve --listen "$listen" >serve.log &

@@ -303,14 +303,6 @@ internal sealed class RehearseCommand : SlipwayCommand
                 ? (FormattableString)$"Blank machines are running; press Ctrl-C to stop. Next, in another terminal: {FirstStep(session)}"
                 : $"The machines are running, with their files in {session.Folder}; press Ctrl-C to stop"
         );
-        if (context.Get(_options.Blank) && session.Host.Nodes.Any(machine => machine.Role == NodeRole.Worker))
-        {
-            // The suggested 'init' command omits the XDP filter, because building an installer with it requires Docker or Podman.
-            context.Output.Note(
-                $"To include the XDP filter, add --filter guard to 'slipway init'. 'slipway up' then needs Docker or Podman."
-            );
-        }
-
         if (File.Exists(session.Cluster.Folder.Kubeconfig))
         {
             context.Output.Note($"  kubectl --kubeconfig {ShellText.Quote(session.Cluster.Folder.Kubeconfig)} get nodes,pods -A");

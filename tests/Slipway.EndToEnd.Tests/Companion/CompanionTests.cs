@@ -33,7 +33,8 @@ public sealed class CompanionTests
     {
         await using var user = await TalosctlUser.StartAsync();
         await user.RunAsync(
-            $"mkdir ../spec; slipway init --offline --nodes {user.ControlPlane},{user.Worker} {Choices} > ../spec/cluster.yaml"
+            $"mkdir ../spec; slipway init --offline --nodes {user.ControlPlane},{user.Worker} {Choices} > ../spec/cluster.yaml; "
+                + "sed -i 's#example/slipway-xdp##' ../spec/cluster.yaml"
         );
 
         await user.RunAsync("slipway export -f ../spec/cluster.yaml; bash exported/apply.sh");

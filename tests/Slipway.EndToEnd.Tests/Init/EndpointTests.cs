@@ -56,7 +56,7 @@ public sealed class EndpointTests
     {
         var address = new IPAddress([.. lab.Host.Nodes[0].Address.GetAddressBytes()[..3], 100]);
         var nodes = string.Join(',', lab.Host.Nodes.Select(machine => machine.Address));
-        var init = await lab.SlipwayAsync("init", "--nodes", nodes, "--endpoint", $"https://{address}:6443");
+        var init = await lab.SlipwayAsync("init", "--nodes", nodes, "--filter", "off", "--endpoint", $"https://{address}:6443");
         Assert.Contains($"\n  virtualIP: {address}\n", Said(init, 0), StringComparison.Ordinal);
         return (address, init.Out);
     }

@@ -11,7 +11,7 @@ public sealed class InitTests
 
     [Theory]
     [InlineData(3, 2, "v1.13.9", "")]
-    [InlineData(1, 0, "v1.14.0", "--name lab")]
+    [InlineData(1, 0, "v1.14.0", "--name lab --filter off")]
     [InlineData(1, 1, "v1.10.9", "--operator-cidrs 127.0.0.1,192.0.2.0/24")]
     // Before Talos 1.13 a blank machine tells fewer facts.
     [InlineData(1, 1, "v1.12.11", "--talos-version v1.12.12 --kubernetes-version v1.31.5 --endpoint https://localhost:6443")]
@@ -28,6 +28,12 @@ public sealed class InitTests
         lab.ForgetSecrets();
 
         var draft = await InitAsync(lab, ..^0, options);
+        if (workers == 0)
+        {
+            // Enforced policies without a validator node draw a warning of their own.
+            draft = draft.Replace("audit: false", "audit: true", StringComparison.Ordinal);
+        }
+
         await lab.ChangeSpecAsync(_ => draft, Cancel);
         await PlanAsync(lab);
         await lab.ChangeSpecAsync(SwitchOn, Cancel);
@@ -41,7 +47,7 @@ public sealed class InitTests
     public async Task An_entry_for_a_further_worker_draws_no_warning_in_the_spec_that_it_is_added_to()
     {
         await using var lab = await Lab.StartAsync(1, 2, Cancel);
-        var draft = await InitAsync(lab, ..^1, "");
+        var draft = await InitAsync(lab, ..^1, "--filter off");
         await lab.ChangeSpecAsync(_ => draft, Cancel);
 
         var entry = Regex.Match(await InitAsync(lab, ^1.., "--control-planes 0"), @"(?s)\nnodes:\n(.*?\n)\n").Groups[1].Value;

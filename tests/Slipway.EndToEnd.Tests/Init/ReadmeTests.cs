@@ -11,7 +11,8 @@ namespace Slipway.EndToEnd.Tests.Init;
 
 /// <summary>
 /// Runs the commands and edits of the manual's walkthroughs, in a shell, on the machines of 'rehearse --blank'. Only the addresses differ,
-/// commands that ask get --yes, and a script stands in for Talos' imager.
+/// commands that ask get --yes, and a script stands in for Talos' imager. The stub of the XDP filter is removed from the spec, so that
+/// 'up' builds the installer as it does for real machines.
 /// </summary>
 public sealed class ReadmeTests : IDisposable
 {
@@ -62,7 +63,8 @@ public sealed class ReadmeTests : IDisposable
                 // The wrong starting point prints the right one, and leaves an empty cluster.yaml behind.
                 var wrong = ReadStartingPoint("init")[0].Replace(Init, init, StringComparison.Ordinal);
                 var refusal = await ShellAsync([$"{wrong} || test $? = 5"]);
-                Assert.Contains($"run: {commands[0]}\n", refusal.Error, StringComparison.Ordinal);
+                var withoutFilter = commands[0].Replace(" --filter guard", "", StringComparison.Ordinal);
+                Assert.Contains($"run: {withoutFilter}\n", refusal.Error, StringComparison.Ordinal);
                 foreach (var command in commands)
                 {
                     await ShellAsync([login, command]);
@@ -110,7 +112,9 @@ public sealed class ReadmeTests : IDisposable
                     ReadSteps(NewClusterPage).Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal)))
                 );
 
-                Assert.Matches("policies are enforced +audit mode", $"{_printed}");
+                Assert.Matches("Network policies are enforced +passed", $"{_printed}");
+                Assert.Matches("The XDP program handles packets +passed", $"{_printed}");
+                Assert.DoesNotContain("example/slipway-xdp", await File.ReadAllTextAsync(Path.Combine(Lab, "cluster.yaml"), Cancel));
                 Assert.Matches(@":1\.20\.\S+ 1400 true$", await DescribeCiliumAsync());
             },
             TwoMachines("hosted raid usb")
@@ -414,7 +418,12 @@ public sealed class ReadmeTests : IDisposable
                 [Imager.Variable] = StandInImager.Write(_folder.Path),
             },
         };
-        var run = await SlipwayProcess.RunAsync(start, "-exc", string.Join('\n', lines));
+        var script = Regex.Replace(
+            string.Join('\n', lines),
+            @"(?m)^slipway init .*> cluster\.yaml$",
+            "$0; sed -i 's#example/slipway-xdp##' cluster.yaml"
+        );
+        var run = await SlipwayProcess.RunAsync(start, "-exc", script);
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
         _printed.Append(run.Out).Append(run.Error);
         return run;

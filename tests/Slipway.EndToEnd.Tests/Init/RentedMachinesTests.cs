@@ -151,7 +151,8 @@ public sealed class RentedMachinesTests
     private static async Task<string> InitAsync(Lab lab)
     {
         var nodes = string.Join(',', lab.Host.Nodes.Select(machine => machine.Address));
-        var init = await lab.SlipwayAsync("init", "--offline", "--nodes", nodes, "--talos-version", $"{lab.Host.Nodes[0].Talos}");
+        var talos = $"{lab.Host.Nodes[0].Talos}";
+        var init = await lab.SlipwayAsync("init", "--offline", "--nodes", nodes, "--filter", "off", "--talos-version", talos);
         Assert.True(init.ExitCode == 0, init.Error);
         var draft = Regex.Replace(init.Out, "^( *)#(disks:|profile:|  )", "$1$2", RegexOptions.Multiline);
         await lab.ChangeSpecAsync(_ => draft, Cancel);

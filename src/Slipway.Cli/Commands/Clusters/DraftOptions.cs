@@ -11,13 +11,14 @@ internal sealed class DraftOptions
 {
     private readonly Option<FilterMode?> _filter = Choice.Optional<FilterMode>(
         "--filter",
-        "run the XDP filter on the workers in this mode; guard drops floods, and needs no validator (default: off; guard with a validator)"
+        "run the XDP filter on the workers in this mode; guard drops floods, and needs no validator (default: guard for init or with a "
+            + "validator, otherwise off)"
     );
 
     private readonly Option<ValidatorClient?> _profile = Choice.Optional<ValidatorClient>(
         "--profile",
         "tune the workers for this validator client, and reserve CPUs for it if they have enough "
-            + "(default: agave with --filter or a validator)"
+            + "(default: agave with the filter or a validator)"
     );
 
     private readonly Option<int?> _mtu = ValueOption.Parsed<int?>(
@@ -73,6 +74,20 @@ internal sealed class DraftOptions
             Validator = validator,
             OperatorCidrs = operators.Count > 0 ? operators : null,
         };
+    }
+
+    /// <summary>Like <see cref="Read"/>, but the workers get the tuning and the XDP filter unless an option says otherwise.</summary>
+    public DraftChoices ReadForNewCluster(CommandContext context)
+    {
+        var choices = Read(context, context.Get(ValidatorArguments) ?? []);
+        return choices.Filter is null && context.Get(_profile) != ValidatorClient.None
+            ? choices with
+            {
+                Filter = FilterMode.Guard,
+                Client = choices.Client ?? ValidatorClient.Agave,
+                IsTuningOptional = choices.Client is null,
+            }
+            : choices;
     }
 
     /// <returns>The validator client to tune the workers for, or null if the spec only suggests profiles.</returns>

@@ -63,8 +63,8 @@ internal sealed class InitCommand : SlipwayCommand
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "write a spec with three control planes and one worker"),
         new(
-            "slipway init --nodes 10.0.0.11-15 --filter guard --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
-            "use the XDP filter, Cilium 1.16, jumbo frames and no masquerading"
+            "slipway init --nodes 10.0.0.11-15 --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
+            "use Cilium 1.16, jumbo frames and no masquerading"
         ),
         new(
             "slipway init --nodes 203.0.113.11-15 --operator-cidrs 198.51.100.7 --image registry.example/agave:v4.5.0 "
@@ -87,7 +87,7 @@ internal sealed class InitCommand : SlipwayCommand
     {
         var addresses = NodeRange.Expand(context.Get(_nodes)!);
         ThrowIfEndpointIsMalformed(context);
-        var choices = _choices.Read(context, context.Get(_choices.ValidatorArguments) ?? []);
+        var choices = _choices.ReadForNewCluster(context);
         var controlPlanes = CountControlPlanes(context, addresses.Count, needsWorker: choices.Client is not null);
         var printsOnlyWorkers = controlPlanes == 0;
         if (printsOnlyWorkers)
@@ -121,11 +121,11 @@ internal sealed class InitCommand : SlipwayCommand
             Nodes = InitVersions.KeepLines(context, nodes, talos, kubernetes),
         };
         var virtualIp = DraftVirtualIp.Choose(draft);
-        draft = choices.ApplyTo(draft) with
+        draft = choices.ApplyTo(draft).WithStubFilter() with
         {
             IsEndpointTaken = virtualIp is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
         };
-        if (choices.Client is null)
+        if (choices.Client is null || choices.IsTuningOptional)
         {
             context.Output.Text(SpecWriter.Write(draft));
             context.Output.Hint(SpecWriter.DescribeNextSteps(draft));
@@ -136,7 +136,7 @@ internal sealed class InitCommand : SlipwayCommand
         }
 
         ExplainVirtualIp(context, draft, virtualIp);
-        ExplainDefaults(context, draft, controlPlanes, addresses.Count);
+        ExplainDefaults(context, draft, choices.ExplainOmissions(draft), controlPlanes, addresses.Count);
         return ExitCodes.Ok;
     }
 
@@ -197,9 +197,15 @@ internal sealed class InitCommand : SlipwayCommand
         }
     }
 
-    private void ExplainDefaults(CommandContext context, SpecDraft draft, int controlPlanes, int machines)
+    private void ExplainDefaults(CommandContext context, SpecDraft draft, string? omissions, int controlPlanes, int machines)
     {
-        if (draft.OperatorCidrs.Count == 0)
+        if (omissions is not null)
+        {
+            context.Output.Warn(omissions);
+        }
+
+        // If workers were left out, that warning has already named the unknown address as the reason.
+        if (draft.OperatorCidrs.Count == 0 && (omissions is null || controlPlanes == machines))
         {
             context.Output.Warn(
                 "NAT or a proxy hides the source address that the machines see for this computer: set network.operatorCIDRs in the spec"

@@ -14,6 +14,8 @@ namespace Slipway.Core.Spec.Drafting;
 /// </summary>
 internal sealed record DraftImage
 {
+    private const string StubFilter = $"example/{FilterExtension.Name}";
+
     /// <summary>Kernel arguments that only give a blank machine its network or its config. The spec replaces them.</summary>
     private static readonly string[] s_onlyForBooting = ["ip", "bond", "vlan", "talos.config", "talos.halt_if_installed", "siderolink.api"];
 
@@ -66,11 +68,12 @@ internal sealed record DraftImage
             lost.Add($"the platform {platform}");
         }
 
+        string[] stubs = node.HasStubFilter ? [StubFilter] : [];
         return new()
         {
             Version = node.Talos,
             Platform = isKnown ? platform : TalosPlatforms.Metal,
-            Extensions = [.. firmware.Union(official).Where(LayoutFormats.Extension.IsValid)],
+            Extensions = [.. firmware.Union(official).Where(LayoutFormats.Extension.IsValid), .. stubs],
             KernelArguments = [.. arguments[true]],
             SecureBoot = node.Observation.SecureBoot == true,
             Lost = [.. lost],
@@ -136,7 +139,10 @@ internal sealed record DraftImage
 
         if (Extensions.Count > 0)
         {
-            yield return $"extensions: [{string.Join(", ", Extensions)}] # from the booted image, plus any firmware that the NICs need";
+            var origin = Extensions.Contains(StubFilter)
+                ? "the XDP filter is a stub for simulated machines"
+                : "from the booted image, plus any firmware that the NICs need";
+            yield return $"extensions: [{string.Join(", ", Extensions)}] # {origin}";
         }
 
         if (KernelArguments.Count > 0)

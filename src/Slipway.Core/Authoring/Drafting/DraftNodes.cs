@@ -57,11 +57,14 @@ internal static class DraftNodes
             }
 
             WriteInstall(lines, chosen, disks, marks);
-            var image = DraftImage.Read(nodes[i]);
+            var profile = chooseProfile?.Invoke(nodes[i]);
+            // An added node keeps the stub only if a node of the spec has it too.
+            var mayUseStub = nodes[i].Observation.IsRehearsed && profile is not null && profile != ValidatorClient.None.Text();
+            var image = DraftImage.Read(mayUseStub ? nodes[i] with { HasStubFilter = true } : nodes[i]);
             (others.Count == 0 ? image : image.LimitTo(others)).Write(lines);
             DraftInterfaces.Write(lines, networks[i]);
             WriteDataDisks(lines, nodes[i], marks, isValidator: validators?.Contains(nodes[i]) == true);
-            if (chooseProfile?.Invoke(nodes[i]) is { } profile)
+            if (profile is not null)
             {
                 lines.Text(4, "profile", profile);
             }

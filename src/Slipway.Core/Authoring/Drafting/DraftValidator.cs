@@ -1,5 +1,4 @@
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
@@ -23,7 +22,7 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
         lines.Text(4, "cluster", Cluster.Name);
         lines.Text(4, "voteAccount", VoteAccount);
         lines.Append(4, $"nodes: [{string.Join(", ", names.Select(YamlScalars.Write))}]");
-        WriteRpcService(lines, chosen);
+        lines.Append(4, "rpcService: true");
 
         // Omit the default known validators if the operator's arguments already list some.
         WriteList(
@@ -44,20 +43,6 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
             {
                 lines.Append(6, $"- {YamlScalars.Write(item)}");
             }
-        }
-    }
-
-    private static void WriteRpcService(CommentedYamlBuilder lines, IReadOnlyList<DraftNode> nodes)
-    {
-        var addresses = nodes.SelectMany(node => node.Observation.Links).SelectMany(link => link.Addresses);
-        if (addresses.Any(text => Cidr.TryParse(text, out var address) && address.IsIpv6 && address.IsGlobal))
-        {
-            lines.Comment(4, "The Service requires Talos' firewall (policies.hostFirewall), which is off by default on nodes with IPv6.");
-            lines.Append(4, "#rpcService: true");
-        }
-        else
-        {
-            lines.Append(4, "rpcService: true");
         }
     }
 }

@@ -37,6 +37,18 @@ public sealed record SpecDraft
 
     /// <summary>The validator to write; null if the draft has none and only proposes data disks.</summary>
     internal DraftValidator? Validator { get; init; }
+
+    /// <summary>Returns a copy in which the simulated machines that run the XDP filter get its stub extension.</summary>
+    internal SpecDraft WithStubFilter() =>
+        Filter == FilterMode.Off
+            ? this
+            : this with
+            {
+                Nodes =
+                [
+                    .. Nodes.Select(node => node with { HasStubFilter = node is { Client: not null, Observation.IsRehearsed: true } }),
+                ],
+            };
 }
 
 /// <summary>One node of a drafted spec.</summary>
@@ -64,6 +76,9 @@ public sealed record DraftNode
 
     /// <summary>The client that the node gets a profile for; null when a profile is only proposed.</summary>
     internal ValidatorClient? Client { get; init; }
+
+    /// <summary>True if a simulated machine gets the XDP filter from the simulated image factory, so that no installer is built.</summary>
+    internal bool HasStubFilter { get; init; }
 
     /// <summary>The requested MTU between the nodes; null to keep the links' current MTU.</summary>
     internal int? WantedMtu { get; init; }

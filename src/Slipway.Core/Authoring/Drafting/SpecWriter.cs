@@ -109,7 +109,7 @@ public static class SpecWriter
     }
 
     internal static bool NeedsRegistry(SpecDraft draft) =>
-        draft.Nodes.Any(node => node.Client is not null && !NodeImage.AcceptsArchive(node.Talos ?? draft.Talos));
+        draft.Nodes.Any(node => node is { Client: not null, HasStubFilter: false } && !NodeImage.AcceptsArchive(node.Talos ?? draft.Talos));
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);
 
@@ -184,7 +184,6 @@ public static class SpecWriter
     private static void WritePlatform(CommentedYamlBuilder lines, SpecDraft draft)
     {
         var nodes = draft.Nodes;
-        var isProtected = draft.Validator is not null;
         var version = draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes);
         lines.Comment(0, $"Changing the masquerading mode later interrupts pod traffic.{DescribeRouter(draft.Masquerade)}");
         lines.Append(0, "cilium:");
@@ -197,17 +196,17 @@ public static class SpecWriter
         DraftRouting.WriteCilium(lines, nodes, draft.Masquerade);
         lines.Default(2, "cilium", "acceleration");
         lines.Blank();
-        lines.Comment(0, "In audit mode, the network policies only log what they would drop. 'slipway policy enforce' ends it.");
+        lines.Comment(0, "The network policies are enforced from the start. In audit mode, they only log what they would drop.");
         lines.Append(0, "policies:");
         lines.Default(2, "policies", "enabled");
-        lines.Append(2, isProtected ? "audit: false" : "audit: true");
+        lines.Append(2, "audit: false");
         lines.Append(2, "gossip: 8000-8030");
         lines.Blank();
         lines.Comment(0, "The XDP filter's mode is off, observe, guard (drops packets only during a flood) or enforce.");
         lines.Append(0, "xdp:");
         lines.Append(2, $"mode: {draft.Filter.ToString().ToLowerInvariant()}");
         const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
-        lines.Append(2, isProtected ? Stake : $"#{Stake} # uncomment this once a validator runs");
+        lines.Append(2, draft.Validator is not null ? Stake : $"#{Stake} # uncomment this once a validator runs");
     }
 
     private static string DescribeRouter(MasqueradeProfile masquerade) =>

@@ -101,6 +101,29 @@ public sealed class SpecWriterTests
             Node(address.Split('/')[0], role, Observed(name) with { Links = [Observed(name).Links[0] with { Addresses = [address] }] });
     }
 
+    [Theory]
+    [InlineData(false, NodeMode.Maintenance, false, "worker1, worker2, because NAT")]
+    [InlineData(true, NodeMode.Unreachable, false, "worker2, because the hardware could not be read")]
+    [InlineData(true, NodeMode.Maintenance, true, "worker2, because with Secure Boot")]
+    public void The_default_tuning_skips_workers_on_which_it_cannot_work(bool hasOperators, NodeMode mode, bool secureBoot, string reason)
+    {
+        var choices = new DraftChoices
+        {
+            Client = ValidatorClient.Agave,
+            Filter = FilterMode.Guard,
+            IsTuningOptional = true,
+            OperatorCidrs = hasOperators ? ["192.0.2.0/24"] : [],
+        };
+        var last = Node("10.0.0.22", NodeRole.Worker, Observed("") with { Mode = mode, SecureBoot = secureBoot });
+        var nodes = Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("")), Node("10.0.0.21", NodeRole.Worker, Observed("")), last]);
+
+        var draft = choices.ApplyTo(nodes with { OperatorCidrs = choices.OperatorCidrs });
+
+        Assert.Equal([false, hasOperators, false], draft.Nodes.Select(node => node.Client is not null));
+        Assert.Equal(hasOperators ? FilterMode.Guard : FilterMode.Off, draft.Filter);
+        Assert.Contains(reason, choices.ExplainOmissions(draft), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Nodes_to_add_to_a_cluster_are_drafted_without_another_cluster_around_them()
     {
@@ -404,9 +427,9 @@ public sealed class SpecWriterTests
     }
 
     [Theory]
-    [InlineData("fe80::21/64", "rpcService: true")]
-    [InlineData("2a01:4f8::21/64", "#rpcService: true")]
-    public void The_RPC_Service_is_commented_out_for_a_node_with_global_IPv6(string address, string expected)
+    [InlineData("fe80::21/64")]
+    [InlineData("2a01:4f8::21/64")]
+    public void A_validator_on_a_node_with_IPv6_gets_the_RPC_Service(string address)
     {
         var nic = Subjects.Nic("eth0", "10.0.0.21", 1500) with { Addresses = ["10.0.0.21/24", address] };
         var worker = Node("10.0.0.21", NodeRole.Worker, Observed("w1") with { Links = [nic] });
@@ -414,7 +437,7 @@ public sealed class SpecWriterTests
 
         var text = SpecWriter.Write(draft with { Validator = new("agave", PublicCluster.Find("testnet")!, "", []) });
 
-        Assert.Contains(expected, text.Split('\n', StringSplitOptions.TrimEntries));
+        Assert.Contains("rpcService: true", text.Split('\n', StringSplitOptions.TrimEntries));
     }
 
     [Theory]

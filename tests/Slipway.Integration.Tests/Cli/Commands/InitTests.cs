@@ -33,17 +33,47 @@ public sealed class InitTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", ValidatorClient.Agave, FilterMode.Guard)]
     [InlineData("--filter guard", ValidatorClient.Agave, FilterMode.Guard)]
     [InlineData("--filter observe --profile firedancer", ValidatorClient.Firedancer, FilterMode.Observe)]
-    [InlineData("--profile rpc", ValidatorClient.Rpc, FilterMode.Off)]
+    [InlineData("--profile rpc", ValidatorClient.Rpc, FilterMode.Guard)]
+    [InlineData("--profile rpc --filter off", ValidatorClient.Rpc, FilterMode.Off)]
     public async Task Two_of_three_machines_become_workers_with_the_profile(string flags, ValidatorClient client, FilterMode mode)
     {
         var spec = await DraftAsync(Machines(3) with { Kinds = [new("qemu", "w2")] }, flags);
 
         Assert.Equal([(client, true), (client, false)], spec.Workers.Select(node => (node.Client, node.Layout?.Cpus is not null)));
-        Assert.Equal(mode, spec.Xdp.Mode);
+        Assert.Equal((mode, true, false), (spec.Xdp.Mode, spec.Policies.Enabled, spec.Policies.Audit));
+        Assert.Equal(mode == FilterMode.Off ? [] : spec.Workers, spec.Nodes.Where(node => node.Extensions.Contains("example/slipway-xdp")));
         Assert.Equal(client == ValidatorClient.Firedancer ? 96 : 0, spec.Workers.First().Layout!.HugePages.Gigantic);
         Assert.Equal([null, null, "0-1"], spec.Nodes.Select(node => node.Interface!.RpsCpus?.ToString()));
+    }
+
+    [Theory]
+    [InlineData("--filter off")]
+    [InlineData("--profile none")]
+    public async Task Without_the_filter_and_the_tuning_the_policies_are_still_enforced(string flags)
+    {
+        var draft = await InitAsync(Machines(2), $"--offline {flags}");
+
+        var spec = SpecReader.Read("cluster.yaml", draft.Out).Spec!;
+        Assert.Equal((FilterMode.Off, null, false), (spec.Xdp.Mode, spec.Nodes[1].Profile, spec.Policies.Audit));
+        Assert.DoesNotContain("warning:", draft.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, "cp1", "", "there is no worker")]
+    [InlineData(2, "w1", "", "lacks sha_ni")]
+    [InlineData(3, "w1", "worker2", "lacks sha_ni")]
+    public async Task The_default_leaves_out_what_cannot_work_with_one_warning(int machines, string weak, string tuned, string reason)
+    {
+        var draft = await InitAsync(Machines(machines) with { Faults = [FaultText.Parse($"misconfig:weak-cpu@{weak}")] }, "--offline");
+
+        Assert.True(draft.ExitCode == 0, draft.Error);
+        var spec = SpecReader.Read("cluster.yaml", draft.Out).Spec!;
+        Assert.Equal(tuned, string.Join(',', spec.Nodes.Where(node => node.Profile is not null).Select(node => node.Name)));
+        Assert.Equal((tuned == "" ? FilterMode.Off : FilterMode.Guard, false), (spec.Xdp.Mode, spec.Policies.Audit));
+        Assert.Contains(reason, Assert.Single(draft.Error.Split("warning:").Skip(1)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -57,6 +87,7 @@ public sealed class InitTests : IDisposable
 
     [Theory]
     [InlineData("--filter observe", "needs a worker")]
+    [InlineData("--profile agave", "needs a worker")]
     [InlineData("--filter observe --profile none", "such as agave")]
     [InlineData("--cilium-version 1.15", "expected 1.16 to")]
     [InlineData("--kubernetes-version v1.30.0", "does not support Kubernetes v1.30.0")]

@@ -106,7 +106,36 @@ public sealed class NodeAddTests(NodeAddTests.Machines machines) : IClassFixture
     }
 
     [Fact]
-    public async Task A_worker_without_the_option_stays_plain_and_the_profile_that_fits_is_reported()
+    public async Task A_worker_gets_the_profile_and_the_filter_of_its_equals()
+    {
+        var (run, spec) = await AddAsync(await InitAsync(Machine.Usual, Machine.Small), [Machine.Twin, Machine.TwoSockets]);
+
+        Assert.Equal(["validator-64", "validator-32", "validator-64", null], spec.Workers.Select(node => node.Profile));
+        Assert.Equal([1, 1, 1, 0], spec.Workers.Select(node => node.Extensions.Count));
+        Assert.Contains("worker4 gets no profile, and therefore no XDP filter", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "agave-xdp")]
+    [InlineData("--profile none", "none")]
+    [InlineData("--control-plane", null)]
+    public async Task A_built_in_profile_fits_any_worker_that_does_not_opt_out(string options, string? profile)
+    {
+        const string Others = """
+              - {name: cp2, address: 10.0.0.12, role: controlplane, install: {serial: S2}}
+              - {name: cp3, address: 10.0.0.13, role: controlplane, install: {serial: S3}}
+              - {name: w1, address: 10.0.0.21, role: worker, install: {serial: S4}, profile: agave-xdp}
+
+            """;
+        Machine[] added = [Machine.Usual, Machine.Tiny];
+
+        var (_, spec) = await AddAsync(Spec + Others, added, options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+        Assert.Equal([profile, profile], spec.Nodes.TakeLast(2).Select(node => node.Profile));
+    }
+
+    [Fact]
+    public async Task A_worker_without_equals_stays_plain_and_the_profile_that_fits_is_reported()
     {
         var (run, spec) = await AddAsync($"{Spec}profiles:\n  own: {{client: agave, {Cpus64}}}\n", [Machine.Usual]);
 
