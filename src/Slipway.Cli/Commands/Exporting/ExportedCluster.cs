@@ -71,9 +71,10 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         var seen = desired.Spec.Nodes.Zip(cluster.Nodes).ToDictionary(pair => pair.First.Name, pair => pair.Second.Seen);
         var observed = new ObservedState(seen, cluster.Cluster, new LocalObservation());
         var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, observed));
+        string[] enforced = cluster.DefersOwnPolicies ? [cluster.DescribeForeignPolicies()] : [];
         return new(desired, [.. nodes], new(access, cluster))
         {
-            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. DescribeMissingPolicies(desired)],
+            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. enforced, .. DescribeMissingPolicies(desired)],
         };
     }
 
