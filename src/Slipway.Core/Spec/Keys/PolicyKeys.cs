@@ -80,7 +80,8 @@ internal static class PolicyKeys
             .Key(
                 "allowedDomains",
                 List(Text(NameFormats.DomainPattern)),
-                "DNS names that pods in Jupiter's namespace can resolve and connect to. A leading '*.' matches up to three DNS labels.",
+                "DNS names that pods in Jupiter's namespace can resolve and connect to. A leading '*.' or '**.' matches up to three "
+                    + "DNS labels.",
                 policies => policies.AllowedDomains,
                 (policies, domains) => policies with { AllowedDomains = domains }
             )

@@ -139,11 +139,12 @@ internal static class JupiterPolicy
 
     /// <summary>
     /// Expands each wildcard domain to match up to three labels. Cilium's '*' matches only one label, so <c>*.solana.com</c> would not
-    /// cover api.mainnet-beta.solana.com.
+    /// cover api.mainnet-beta.solana.com. A leading '**' is expanded alike, because it also matches only one label before Cilium 1.19.
     /// </summary>
     private static IEnumerable<string> Domains(PolicySpec policies) =>
         policies
-            .AllowedDomains.SelectMany(domain =>
+            .AllowedDomains.Select(domain => domain.StartsWith("**.", StringComparison.Ordinal) ? domain[1..] : domain)
+            .SelectMany(domain =>
                 domain.StartsWith("*.", StringComparison.Ordinal) ? (string[])[domain, $"*.{domain}", $"*.*.{domain}"] : [domain]
             )
             .Distinct(StringComparer.Ordinal);

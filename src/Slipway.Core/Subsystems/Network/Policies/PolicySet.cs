@@ -43,6 +43,7 @@ public static class PolicySet
         }
 
         manifests.Add(JupiterPolicy.For(spec));
+        manifests.Add(HubblePolicy.For(spec));
         manifests.AddRange(DenyPolicies.For(spec));
         return manifests;
     }

@@ -25,7 +25,7 @@ internal static class HubbleValues
             .. HubbleDomain.For(spec),
             new("hubble/relay/rollOutPods", true, rollOut),
             new("hubble/relay/prometheus/enabled", true, "metrics of the relay"),
-            new("hubble/relay/prometheus/port", 9966, "policies let pods of the cluster reach this port"),
+            new("hubble/relay/prometheus/port", HubblePolicy.RelayMetricsPort, "policies let pods of the cluster reach this port"),
             new("hubble/ui/enabled", user.Flag("hubble/relay/enabled", relay), "flows in a browser; needs hubble.relay.enabled"),
             new("hubble/ui/rollOutPods", true, rollOut),
             new("hubble/tls/enabled", true, "flows cross the network encrypted"),

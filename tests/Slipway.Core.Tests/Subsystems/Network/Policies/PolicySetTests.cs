@@ -1,7 +1,9 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Layouts;
 using Slipway.Core.Policies;
+using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Testing.Clusters;
@@ -28,6 +30,7 @@ public sealed class PolicySetTests
                 "CiliumClusterwideNetworkPolicy/slipway-validators",
                 "CiliumClusterwideNetworkPolicy/slipway-validator-pods",
                 "CiliumNetworkPolicy/jupiter/slipway-jupiter",
+                "CiliumClusterwideNetworkPolicy/slipway-hubble",
                 "CiliumClusterwideNetworkPolicy/slipway-deny-nodes",
                 "CiliumClusterwideNetworkPolicy/slipway-deny-pods",
             ],
@@ -55,6 +58,37 @@ public sealed class PolicySetTests
                 AgentConfigJson.Render(spec, spec.Nodes.First(ValidatorNodes.Contains)),
                 .. FirewallRuleBuilder.Values(spec).Select(fact => fact.Value.ToString()),
             ];
+    }
+
+    [Theory]
+    [InlineData("hubble-relay", 4245)]
+    [InlineData("hubble-ui", 8081)]
+    public void Hubble_admits_only_nodes_operators_and_its_UI(string app, int port)
+    {
+        var policies = new PolicySimulation(PolicySet.For(Clusters.Usual));
+        NetworkEnd[] admitted =
+        [
+            ClusterEnds.Node(Clusters.Usual.Nodes[0]),
+            ClusterEnds.Operators(Clusters.Usual)[0],
+            SystemPod("hubble-ui"),
+        ];
+        NetworkEnd[] refused = [NetworkEnd.Outside(IPAddress.Parse("10.9.9.9")), ClusterEnds.OtherPod()];
+
+        Assert.All(admitted, source => Assert.True(policies.Judge(source, SystemPod(app), port).GetsThrough));
+        Assert.All(refused, source => Assert.False(policies.Judge(source, SystemPod(app), port).GetsThrough));
+        Assert.True(policies.Judge(ClusterEnds.OtherPod(), SystemPod("hubble-relay"), 9966).GetsThrough);
+        Assert.True(policies.Judge(ClusterEnds.OtherPod(), SystemPod("kube-dns"), 53).GetsThrough);
+
+        static NetworkEnd SystemPod(string name) => NetworkEnd.Pod("kube-system", new Dictionary<string, string> { ["k8s-app"] = name });
+    }
+
+    [Fact]
+    public void A_double_star_in_a_domain_means_the_same_as_a_single_star()
+    {
+        Assert.Equal(Render("*.solana.com"), Render("**.solana.com"));
+
+        static string Render(string domain) =>
+            Spec(Clusters.Usual.WithPolicies(policies => policies with { AllowedDomains = [domain] }), "slipway-jupiter").ToJsonString();
     }
 
     [Fact]
