@@ -83,6 +83,7 @@ public static class ChangeRefusals
                     .Concat(FindJoinBesideStaleMember(desired, observed))
                     .Concat(PolicyRefusals.Find(desired, observed))
                     .Concat(ValidatorPortRefusals.Find(desired, observed))
+                    .Concat(AuditModeRefusals.Find(desired, observed))
                     .Concat(ValidatorRefusals.Find(desired, observed))
                     .Concat(IdentitySecrets.FindRefusals(desired, observed))
                     .Concat(XdpSlotRefusals.Find(desired, observed))

@@ -90,6 +90,9 @@ public sealed record ClusterObservation
     /// <summary>Cilium policies that are neither Slipway's nor in the spec. They affect traffic just like Slipway's own.</summary>
     public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
 
+    /// <summary>The Kubernetes NetworkPolicies of all namespaces. Slipway creates none.</summary>
+    internal IReadOnlyList<Manifest> NetworkPolicies { get; init; } = [];
+
     /// <summary>Nodes whose Cilium agent is in audit mode although the release enforces policies, as after 'policy audit'.</summary>
     internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
 

@@ -39,6 +39,7 @@ internal static class ReaderAccounts
                 "",
                 Read("", "nodes", "namespaces"),
                 Read("apps", "statefulsets"),
+                Read("networking.k8s.io", "networkpolicies"),
                 Read("cilium.io", "ciliumclusterwidenetworkpolicies", "ciliumnetworkpolicies")
             ),
             .. Grant(CiliumPlanner.ReleaseNamespace, Read("", "pods"), Read("apps", "daemonsets", "deployments")),

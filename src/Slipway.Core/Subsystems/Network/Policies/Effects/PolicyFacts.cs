@@ -49,7 +49,14 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
             }
         }
 
-        Latest.Cluster = Latest.Cluster with { Objects = objects, OwnedPolicies = owned, OtherPolicies = others };
+        var networkPolicies = await kubernetes.ObjectsAsync("networking.k8s.io/v1", "NetworkPolicy", cancellationToken);
+        Latest.Cluster = Latest.Cluster with
+        {
+            Objects = objects,
+            OwnedPolicies = owned,
+            OtherPolicies = others,
+            NetworkPolicies = networkPolicies,
+        };
         var switched = await FindSwitchedAsync(cancellationToken);
         Latest.Cluster = Latest.Cluster with { SwitchedToAudit = switched };
     }
