@@ -236,7 +236,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         {
             { PoliciesWanted: 0 } => ("none", "off"),
             { AuditsPolicies: null } => ("none", "mode not checked"),
-            { AuditsPolicies: true } => ("warn", "audit (drops nothing)"),
+            { AuditsPolicies: true } => ("warn", "audit (policies only log)"),
             _ => ("good", "enforced"),
         };
 

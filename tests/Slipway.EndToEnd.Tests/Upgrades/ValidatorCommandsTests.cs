@@ -26,7 +26,7 @@ public sealed class ValidatorCommandsTests
 
         Assert.Matches(@"\nw1 +[a-z ]+ +caught up +0 +no ", status);
         Assert.Contains("w1: its manifest has changed", status, StringComparison.Ordinal);
-        Assert.Contains("audit (drops nothing) on w1", status, StringComparison.Ordinal);
+        Assert.Contains("audit (policies only log) on w1", status, StringComparison.Ordinal);
         Assert.Contains("1 validator will be restarted", plan, StringComparison.Ordinal);
         Assert.Equal((false, false), ((bool)after["hasLeaderSlots"]!, (bool)after["pod"]!["outdated"]!));
         Assert.EndsWith(

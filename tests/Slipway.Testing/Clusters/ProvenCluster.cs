@@ -32,6 +32,7 @@ internal static class ProvenCluster
         {
             Desired = Desired,
             Nodes = [.. Desired.Spec.Nodes.Select(node => Node(node.Name))],
+            Reach = new(Desired.Spec, RunningClusters.Observe(Desired.WithFirewall(RunningClusters.Block))),
             Release = Told(new ReleaseObservation("cilium", "kube-system", 1, "deployed", "cilium-1.19.1", [])),
             Workloads = Told<IReadOnlyList<Component>>([
                 new("cilium", 5, 5, true),

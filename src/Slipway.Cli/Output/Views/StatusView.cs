@@ -1,6 +1,7 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Filter;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies.Simulation;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
@@ -27,6 +28,16 @@ internal static class StatusView
             if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
             {
                 WritePolicyModes();
+            }
+
+            if (status.SuspendedPolicies.Count > 0)
+            {
+                Row("", $"audit mode suspends {ShortList.Names(status.SuspendedPolicies, 5)}", isGood: false);
+            }
+
+            if (status.Reachable.Count > 0)
+            {
+                Row("open ports", ReachGroup.Describe(status.Reachable), status.Reachable.All(group => group.Internal is []));
             }
 
             WriteFilters();
@@ -131,7 +142,7 @@ internal static class StatusView
         }
     }
 
-    private static string Describe(string mode) => mode == "audit" ? $"{mode} (drops nothing)" : mode;
+    private static string Describe(string mode) => mode == "audit" ? $"{mode} (policies only log)" : mode;
 
     private static string? Kubernetes(NodeStatus node)
     {

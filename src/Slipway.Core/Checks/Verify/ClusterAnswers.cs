@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Evidence;
 
@@ -23,6 +24,9 @@ public sealed record ClusterAnswers
     public Answer<IReadOnlyList<Component>> Workloads { get; init; } = Answer.NotAsked<IReadOnlyList<Component>>();
 
     internal Answer<WantedSettings> Settings { get; init; } = Answer.NotAsked<WantedSettings>();
+
+    /// <summary>Who can reach what now; null if the nodes and the policies were not observed.</summary>
+    internal LiveReach? Reach { get; init; }
 
     /// <summary>Nodes as Hubble's relay sees them.</summary>
     public Answer<IReadOnlyList<HubbleNode>> HubbleNodes { get; init; } = Answer.NotAsked<IReadOnlyList<HubbleNode>>();

@@ -35,7 +35,7 @@ internal static class SuccessCriteria
             "policies",
             "Network policies are enforced",
             ["policies.in-force", "policies.blocking", "policies.rpc"],
-            ["policies.boot", "policies.dns"]
+            ["policies.internal-ports", "policies.boot", "policies.dns"]
         ),
         new("hubble", "Hubble shows flows", ["hubble.flows"], ["policies.violations", "hubble.export", "hubble.ui", "metrics.hubble"]),
         new(

@@ -74,6 +74,12 @@ public sealed partial class CriteriaTests
         ),
         ["policies.blocking: audit"] = OnNode(node => node with { Host = Told(Host("audit-ingress")) }),
         ["policies.blocking: no host"] = OnNode(node => node with { Host = Told<IReadOnlyList<EndpointPolicy>>([]) }),
+        ["policies.internal-ports"] = all =>
+            all with
+            {
+                Desired = all.Desired.WithFirewall(RunningClusters.Block),
+                Reach = new(all.Desired.Spec, RunningClusters.Observe(all.Desired)),
+            },
         ["policies.boot"] = OnCheck("network.firewall", CheckOutcome.Fail),
         ["policies.rpc: Jupiter"] = OnProbes(probes => probes with { JupiterRpc = Probe(ProbeOutcome.TimedOut) }),
         ["policies.rpc: stranger"] = OnProbes(probes => probes with { StrangerRpc = Probe(ProbeOutcome.Refused) }),

@@ -96,7 +96,7 @@ public sealed class PairPageTests
     }
 
     [Theory]
-    [InlineData(true, "warn", "audit (drops nothing)")]
+    [InlineData(true, "warn", "audit (policies only log)")]
     [InlineData(false, "good", "enforced")]
     [InlineData(null, "none", "mode not checked")]
     public void Policies_are_green_only_when_they_are_enforced(bool? audits, string tone, string state) =>

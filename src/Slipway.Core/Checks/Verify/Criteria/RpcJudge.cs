@@ -1,4 +1,5 @@
 using Slipway.Core.Flows;
+using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence.Criteria;
@@ -8,11 +9,12 @@ internal static class RpcJudge
 {
     private const string Jupiter = "a pod with Jupiter's labels";
 
-    private const string StillAudit = "run 'slipway up': the agents still run in audit mode, which lets all packets in";
+    private const string StillAudit = "run 'slipway up': the agents still run in audit mode, which lets all pods in";
 
     /// <param name="first">The first validator's node.</param>
-    public static IEnumerable<Proof> Judge(string first, ProbeAnswers probes)
+    public static IEnumerable<Proof> Judge(string first, ClusterAnswers answers)
     {
+        var probes = answers.Probes!;
         RpcTrial[] trials =
         [
             new(first, probes.JupiterRpc, probes.JupiterFlow, probes.StrangerRpc, probes.StrangerFlow, probes.Refusal),
@@ -23,7 +25,12 @@ internal static class RpcJudge
         [
             .. trials.Select(trial => Proof.From(trial.Jupiter, answer => CheckJupiter(trial, answer)) with { Nodes = [trial.Node] }),
             .. probes.RpcServices.Select(call => Proof.From(call.Answer, answer => CheckService(call, answer, hasNoValidator))),
-            .. trials.Select(trial => Proof.From(trial.Stranger, answer => CheckOtherPod(trial, answer)) with { Nodes = [trial.Node] }),
+            .. trials.Select(trial =>
+                Proof.From(trial.Stranger, answer => CheckOtherPod(trial, answer, answers)) with
+                {
+                    Nodes = [trial.Node],
+                }
+            ),
         ];
         // If any test was skipped, drop the proven results. "Proven" outranks "skipped", so the criterion would otherwise count as proven
         // although a node was not tested.
@@ -48,12 +55,13 @@ internal static class RpcJudge
             return Verdict.Fail(value, "'slipway flows' shows which rule is missing");
         }
 
-        // Many operators bind the RPC to loopback, and so does Slipway when Talos' firewall is off.
+        // Many operators bind the RPC to loopback, and so does Slipway with policies.hostFirewall: false.
         if (trial.Refusal == RpcRefusal.OnlyLoopback)
         {
             return Verdict.Skipped(
-                $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, turn Talos' firewall on, "
-                    + "remove --rpc-bind-address from the validator's arguments, and run 'slipway up'"
+                $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, remove "
+                    + "policies.hostFirewall: false from the spec and --rpc-bind-address from the validator's arguments, and run "
+                    + "'slipway up'"
             );
         }
 
@@ -95,7 +103,7 @@ internal static class RpcJudge
     /// Checks that a pod without Jupiter's labels is blocked from the RPC. A timeout proves that only if Hubble shows a policy drop, or if
     /// the same port responded to Jupiter's pod.
     /// </summary>
-    private static Verdict CheckOtherPod(RpcTrial trial, AnswerReport answer)
+    private static Verdict CheckOtherPod(RpcTrial trial, AnswerReport answer, ClusterAnswers answers)
     {
         var flow = trial.StrangerFlow.Value;
         var hubble = flow is null ? trial.StrangerFlow.Problem : $"Hubble's verdict: {SecurityCriteria.Describe(flow)}";
@@ -107,7 +115,7 @@ internal static class RpcJudge
 
         if (answer.Outcome is ProbeOutcome.Answered or ProbeOutcome.Refused || flow?.Verdict == FlowVerdict.Forwarded)
         {
-            return Verdict.Fail(value, "find the policy that lets it in with 'slipway policy simulate'");
+            return Verdict.Fail(value, SuggestClosing(trial.Node, answers));
         }
 
         if (flow is not null)
@@ -122,6 +130,19 @@ internal static class RpcJudge
         }
 
         return Verdict.Unknown(value, fix: "repeat it while the validator runs");
+    }
+
+    /// <summary>Names the live policy that lets another pod reach a node's RPC, and the command that shows the decision.</summary>
+    private static string SuggestClosing(string node, ClusterAnswers answers)
+    {
+        var spec = answers.Desired.Spec;
+        var port = spec.Policies.Rpc.First;
+        var target = ClusterEnds.Node(spec.Nodes.First(one => one.Name == node));
+        var command = $"'slipway policy simulate --live --from default/ --to {node} --port {port}'";
+        return
+            answers.Reach?.Simulation.Judge(ClusterEnds.OtherPod(), target, port) is { Outcome: PolicyOutcome.Allowed, Policy: { } policy }
+            ? $"change or delete the network policy {policy}, which lets the pod in; {command} shows the result"
+            : $"find out what lets the pod in with {command}";
     }
 
     private static string Describe(AnswerReport answer) =>

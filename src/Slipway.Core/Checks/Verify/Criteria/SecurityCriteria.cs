@@ -8,7 +8,7 @@ namespace Slipway.Core.Evidence.Criteria;
 internal static class SecurityCriteria
 {
     private const string Audit =
-        "the spec asks for audit mode: violations are counted and let through. When 'slipway flows --since 24h' "
+        "the spec asks for audit mode: Cilium counts violations and lets them through. When 'slipway flows --since 24h' "
         + "covers that span and shows nothing that you want to keep, run 'slipway policy enforce'";
 
     public static IReadOnlyList<Criterion> All { get; } =
@@ -26,6 +26,12 @@ internal static class SecurityCriteria
         new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot)
         {
             ReadsSettings = true,
+        },
+        new("policies.internal-ports", "Outsiders cannot reach the nodes' internal ports", InternalPortsJudge.Judge)
+        {
+            ReadsSettings = true,
+            // A run that is limited to some steps, such as a repair, may not be allowed to change a node's firewall.
+            AfterRun = answers => answers.Desired.Steps is null ? FailureImpact.Binds : FailureImpact.Warns,
         },
         new("policies.rpc", "Only Jupiter's pods reach the validators' RPC", JudgeRpc),
         new("policies.dns", "Jupiter's pods resolve only names that policies allow", JudgeDns),
@@ -78,9 +84,7 @@ internal static class SecurityCriteria
     private static IEnumerable<Proof> JudgeRpc(ClusterAnswers answers)
     {
         const string InAudit = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
-        return WithoutValidators(answers)
-            ?? WithoutAttempts(answers, InAudit)
-            ?? RpcJudge.Judge(Validators(answers).First().Node, answers.Probes!);
+        return WithoutValidators(answers) ?? WithoutAttempts(answers, InAudit) ?? RpcJudge.Judge(Validators(answers).First().Node, answers);
     }
 
     /// <summary>

@@ -9,6 +9,7 @@ using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Operating;
+using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Refusals;
 using Slipway.Core.Secrets;
 using Slipway.Core.Validators;
@@ -46,6 +47,14 @@ public sealed record ClusterStatus
     /// True if the Cilium release or an individually switched agent is in audit mode; null if the release was not observed.
     /// </summary>
     internal bool? AuditsPolicies { get; init; }
+
+    /// <summary>The network policies of other owners that are not enforced, because Cilium is in audit mode.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string> SuspendedPolicies { get; init; } = [];
+
+    /// <summary>The ports that an unknown sender can reach now. Empty until <see cref="WithProtectionAsync"/> is called.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<ReachGroup> Reachable { get; init; } = [];
 
     /// <summary>Why parts of the cluster could not be observed.</summary>
     public required ClusterGaps Gaps { get; init; }
@@ -194,8 +203,10 @@ public sealed record ClusterStatus
         }
 
         var nodes = await NodeProtection.AskAsync(run, cancellationToken);
+        var reach = new LiveReach(run.Wanted.Spec, WrongMachines.Exclude(run.Wanted, run.Facts.Snapshot()));
         return this with
         {
+            Reachable = ReachGroup.List(reach, run.Wanted.Spec.Nodes),
             Protection = [.. nodes.Where(node => node.Policies is not null || node.Filter is not null)],
             ValidatorProtection = [.. nodes.Where(node => node.FilterProtection is not null)],
         };
@@ -289,6 +300,7 @@ public sealed record ClusterStatus
             AuditsPolicies = observed.Cluster.DeployedRelease is { } deployed
                 ? CiliumPlanner.IsAudit(deployed.Values) || observed.Cluster.SwitchedToAudit.Count > 0
                 : null,
+            SuspendedPolicies = Policies.SuspendedPolicies.Find(observed.Cluster),
             Pending = pending with
             {
                 Problems = [.. EtcdProblems.Find(desired.Spec, observed), .. FindSecondMachines(desired, observed), .. pending.Problems],

@@ -7,6 +7,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Filter;
+using Slipway.Core.Identity;
 using Slipway.Core.Layouts;
 using Slipway.Core.Secrets;
 using Slipway.Core.Timing;
@@ -147,6 +148,7 @@ public static class EvidenceGatherer
                     ),
                 cancellationToken
             ),
+            Reach = new(desired.Spec, WrongMachines.Exclude(desired, latest.Snapshot())),
             Release = DescribeRelease(latest.Cluster),
             Workloads = await AskWorkloadsAsync(kubernetes, cancellationToken),
             Settings = await AskAsync("kubectl -n kube-system get configmap cilium-config", async () =>

@@ -163,7 +163,15 @@ public sealed class HeadlineTests
         var configured = Json.Document("EvidenceReport", report)["lines"]!.AsArray().Where(line => (bool)line!["configured"]!);
 
         Assert.Equal(
-            ["cilium.settings", "cilium.masquerading", "cilium.routing", "policies.boot", "performance.socket-lb", "performance.dsr"],
+            [
+                "cilium.settings",
+                "cilium.masquerading",
+                "cilium.routing",
+                "policies.boot",
+                "policies.internal-ports",
+                "performance.socket-lb",
+                "performance.dsr",
+            ],
             configured.Select(line => (string?)line!["id"])
         );
         Assert.Contains("  conf Replies go straight back to the client (DSR)", Print(EvidenceView.Write, report));

@@ -8,7 +8,7 @@ namespace Slipway.Core.Policies.Simulation;
 public static class ClusterEnds
 {
     /// <summary>Candidate addresses for an unknown sender: three documentation addresses (RFC 5737) and a public DNS server.</summary>
-    private static readonly string[] s_strangers = ["198.51.100.1", "203.0.113.1", "192.0.2.1", "9.9.9.9"];
+    internal static readonly string[] Ipv4Strangers = ["198.51.100.1", "203.0.113.1", "192.0.2.1", "9.9.9.9"];
 
     /// <summary>
     /// Creates a node endpoint with the labels that policies select by: those in the spec, and the role label that Talos sets on control
@@ -39,7 +39,7 @@ public static class ClusterEnds
             : Node(node);
 
     /// <summary>
-    /// Returns one representative of each group of nodes that have the same role, policies, firewall and forwarded ports.
+    /// Returns one representative of each group of nodes that have the same role, policies, firewall, filter and forwarded ports.
     /// </summary>
     public static IReadOnlyList<NetworkEnd> KindsOfNodes(ClusterSpec spec, PolicySimulation policies) =>
         [
@@ -50,6 +50,7 @@ public static class ClusterEnds
                         node.HasKubernetesApi,
                         policies.SelectionOf(node),
                         policies.Firewalls?.KindOf(node),
+                        policies.Filters?.KindOf(node),
                         string.Concat(policies.Forwarded?.List(node).Select(port => port.Range) ?? [])
                     )
                 )
@@ -144,7 +145,11 @@ public static class ClusterEnds
         var known = Cidrs
             .ParseAll([.. spec.Network.OperatorCidrs, .. spec.Policies.DenyCidrs, .. spec.Policies.JupiterClients, .. opened])
             .ToList();
-        var address = s_strangers.Select(IPAddress.Parse).FirstOrDefault(address => !known.Exists(range => range.Contains(address)));
-        return NetworkEnd.Outside(address ?? IPAddress.Parse(s_strangers[0])) with { Name = "strangers" };
+        return NetworkEnd.Outside(PickUnlisted(Ipv4Strangers, known)) with { Name = "strangers" };
     }
+
+    /// <summary>Returns the first candidate outside the listed networks, or the first of all if there is none.</summary>
+    internal static IPAddress PickUnlisted(IReadOnlyList<string> candidates, IReadOnlyList<IPNetwork> listed) =>
+        candidates.Select(IPAddress.Parse).FirstOrDefault(address => !listed.Any(range => range.Contains(address)))
+        ?? IPAddress.Parse(candidates[0]);
 }

@@ -21,6 +21,9 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
         .. PodRouting.For(spec).IsTunnel ? NodeAddresses.Collect(spec.Nodes) : [],
     ];
 
+    /// <summary>Why a node's firewall may be unknown.</summary>
+    public string Gap { get; init; } = "a patch or base config has errors";
+
     public bool IsWhole => chains.Values.All(chain => chain is not null);
 
     /// <summary>
@@ -28,7 +31,13 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
     /// </summary>
     public IEnumerable<string> NamedNetworks =>
         Cidrs
-            .ParseAll(chains.Values.SelectMany(chain => chain?.Rules ?? []).SelectMany(rule => rule.Subnets.Concat(rule.Except)).Distinct())
+            .ParseAll(
+                chains
+                    .Values.Distinct()
+                    .SelectMany(chain => chain?.Rules ?? [])
+                    .SelectMany(rule => rule.Subnets.Concat(rule.Except))
+                    .Distinct()
+            )
             .Where(network => !PortOpening.MeansEverybody(network))
             .Select(network => $"{network}");
 
@@ -63,7 +72,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
         if (ChainOf(destination) is not { } chain)
         {
-            return new PolicyVerdict(PolicyOutcome.Unknown, "Talos' firewall is unknown: a patch or base config has errors");
+            return new PolicyVerdict(PolicyOutcome.Unknown, $"Talos' firewall is unknown: {Gap}");
         }
 
         var target = spec.Nodes.First(node => node.Name == destination.On);

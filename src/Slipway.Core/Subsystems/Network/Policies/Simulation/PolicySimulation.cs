@@ -47,6 +47,12 @@ public sealed class PolicySimulation
     /// <summary>The address family that the host firewall drops before any policy; null when policies are evaluated alone.</summary>
     internal AddressFamily? DroppedFamily { get; init; }
 
+    /// <summary>The state of the running Cilium agents; null if all policies are evaluated in one mode.</summary>
+    internal LiveAgents? Agents { get; init; }
+
+    /// <summary>The XDP filters on the nodes; null if the simulation ignores them.</summary>
+    internal IPacketFilters? Filters { get; init; }
+
     public PolicyVerdict Judge(NetworkEnd source, NetworkEnd destination, int port, Transport transport = Transport.Tcp)
     {
         if (
@@ -58,7 +64,8 @@ public sealed class PolicySimulation
         }
 
         var verdict = JudgeSocket(source, destination, port, transport);
-        return Forwarded?.Correct(verdict, destination, port, transport) ?? verdict;
+        verdict = Forwarded?.Correct(verdict, destination, port, transport) ?? verdict;
+        return Filters?.Correct(verdict, source, destination, port, transport) ?? verdict;
     }
 
     /// <summary>Whether Cilium's DNS proxy lets a pod look up a name. It refuses names in audit mode, too.</summary>
@@ -71,12 +78,21 @@ public sealed class PolicySimulation
         return rules.Count == 0 || rules.Exists(names => names.Any(rule => PeerMatch.MatchesName(rule as JsonObject, name) == true));
     }
 
-    /// <summary>Returns a key that is equal for endpoints that the same policies select.</summary>
+    /// <summary>Returns a key that is equal for endpoints that the same policies select, in the same mode.</summary>
     internal string SelectionOf(NetworkEnd end) =>
-        string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index));
+        string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index))
+        + (Audits(end) ? " audit" : "")
+        + (Identify(end) is null ? " unmanaged" : "");
 
-    private static bool IsHostTrafficOfFamily(NetworkEnd node, NetworkEnd peer, AddressFamily family) =>
-        node.Kind == EndKind.Node && node.On != peer.On && (peer.Address ?? node.UnlistedAddress)?.AddressFamily == family;
+    private bool Audits(NetworkEnd end) => _audit || Agents?.Audits(end) == true;
+
+    private NetworkEnd? Identify(NetworkEnd end) => Agents is null ? end : Agents.Identify(end);
+
+    private bool IsHostTrafficOfFamily(NetworkEnd node, NetworkEnd peer, AddressFamily family) =>
+        node.Kind == EndKind.Node
+        && node.On != peer.On
+        && Identify(node) is not null
+        && (peer.Address ?? node.UnlistedAddress)?.AddressFamily == family;
 
     private PolicyVerdict JudgeSocket(NetworkEnd source, NetworkEnd destination, int port, Transport transport)
     {
@@ -87,18 +103,14 @@ public sealed class PolicySimulation
 
         var sides = new[]
         {
-            EvaluateSide(new(source, destination, IsIngress: false, port, transport)),
-            EvaluateSide(new(destination, source, IsIngress: true, port, transport)),
+            JudgeSide(new(source, destination, IsIngress: false, port, transport)),
+            JudgeSide(new(destination, source, IsIngress: true, port, transport)),
         };
         var verdict = sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Dropped)
             ?? sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Unknown)
+            ?? sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Audited)
             ?? sides.LastOrDefault(side => side.Policy is not null)
             ?? sides[1];
-        if (_audit && verdict.Outcome == PolicyOutcome.Dropped)
-        {
-            verdict = verdict with { Outcome = PolicyOutcome.Audited };
-        }
-
         return (verdict.Outcome, Firewalls?.FindObstacle(source, destination, port, transport)) switch
         {
             (PolicyOutcome.Dropped, { Outcome: PolicyOutcome.Dropped }) => verdict with
@@ -108,6 +120,25 @@ public sealed class PolicySimulation
             (not PolicyOutcome.Dropped, { } obstacle) => obstacle,
             _ => verdict,
         };
+    }
+
+    /// <summary>Evaluates one end of a connection in the mode of that end's Cilium agent.</summary>
+    private PolicyVerdict JudgeSide(Side side)
+    {
+        if (Agents?.Gap is { } gap && side.Subject.Kind != EndKind.Outside)
+        {
+            return new PolicyVerdict(PolicyOutcome.Unknown, $"the network policies are unknown: {gap}");
+        }
+
+        if (Identify(side.Subject) is null)
+        {
+            return new PolicyVerdict(PolicyOutcome.Allowed, "Cilium's host firewall does not run on the node");
+        }
+
+        var verdict = EvaluateSide(side);
+        // An agent in audit mode forwards the packet, whichever way an uncertain rule decides.
+        var isRefused = verdict.Outcome == PolicyOutcome.Dropped || (verdict.Outcome == PolicyOutcome.Unknown && Agents is not null);
+        return isRefused && Audits(side.Subject) ? verdict with { Outcome = PolicyOutcome.Audited } : verdict;
     }
 
     /// <summary>Evaluates the policies that select one end of a connection: deny rules, then allow rules, then default deny.</summary>
@@ -196,11 +227,13 @@ public sealed class PolicySimulation
         return possible;
     }
 
-    private static bool Selects(ManifestId id, JsonObject spec, NetworkEnd end) =>
+    private bool Selects(ManifestId id, JsonObject spec, NetworkEnd end) =>
         end.Kind switch
         {
             EndKind.Outside => false,
-            EndKind.Node => spec["nodeSelector"] is JsonObject nodes && LabelMatch.SelectsSubject(nodes, "", end),
+            EndKind.Node => spec["nodeSelector"] is JsonObject nodes
+                && Identify(end) is { } host
+                && LabelMatch.SelectsSubject(nodes, "", host),
             _ => spec["endpointSelector"] is JsonObject pods && LabelMatch.SelectsSubject(pods, id.Namespace, end),
         };
 
