@@ -1,14 +1,19 @@
 using System.CommandLine;
+using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Flows;
 using Slipway.Core.Flows.Effects;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Network;
 
 internal sealed class FlowsCommand : SlipwayCommand
 {
     private const int MaxNotes = 20;
+
+    private const string SourceForms = "a node, an IP address, a network, or pods as NAMESPACE/ or NAMESPACE/NAME-PREFIX";
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
@@ -20,6 +25,18 @@ internal sealed class FlowsCommand : SlipwayCommand
         TimeSpan.FromSeconds(1),
         TimeSpan.FromDays(7)
     );
+
+    private readonly Option<string[]> _from = new("--from")
+    {
+        Description = $"show only packets from this source, which is {SourceForms}; repeatable",
+        HelpName = "source",
+    };
+
+    private readonly Option<string[]> _ports = new("--port")
+    {
+        Description = "show only this destination port, such as 8899 or 8001/udp; repeatable",
+        HelpName = "port",
+    };
 
     private readonly Option<bool> _follow = new("--follow")
     {
@@ -34,7 +51,7 @@ internal sealed class FlowsCommand : SlipwayCommand
             "Show the packets that Cilium dropped, or would drop outside audit mode. Lists the source, destination, port and reason"
         )
     {
-        AddOptions([_nodes, _since, _follow, .. _talosconfig.All]);
+        AddOptions([_nodes, _since, _from, _ports, _follow, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -42,6 +59,7 @@ internal sealed class FlowsCommand : SlipwayCommand
         new("slipway flows -f cluster.yaml", "show the last 10 minutes"),
         new("slipway flows --since 24h", "review the flows, and the period that they cover, before you run 'slipway policy enforce'"),
         new("slipway flows --node worker1 --follow", "watch one node while you test a connection"),
+        new("slipway flows --from 203.0.113.9 --port 8899", "find out why one client cannot reach the RPC"),
         new("slipway flows --since 1h -o json", "print JSON for a script"),
     ];
 
@@ -51,10 +69,15 @@ internal sealed class FlowsCommand : SlipwayCommand
         var nodes = _nodes.Select(context, session.Spec);
         var names = session.Spec.NamesByAddress();
         var since = context.Get(_since) ?? TimeSpan.FromMinutes(10);
+        var selection = new FlowSelection(
+            [.. (context.Get(_from) ?? []).Select(text => ParseSource(session.Spec, text))],
+            PortArgument.ParseAll(context.Get(_ports))
+        );
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         var source = new FlowSource(cluster, [.. nodes.Select(node => node.Name)], since)
         {
             Values = session.Desired.CiliumValues,
+            Selection = selection,
             Judged = await PolicyAge.FindAsync(cluster, session.Desired.Policies, session.Time, cancellationToken),
         };
         if (context.Get(_follow))
@@ -75,10 +98,32 @@ internal sealed class FlowsCommand : SlipwayCommand
             {
                 FlowsView.Write(console, summary, gathered.Covered, gathered.Coverage.Count);
                 FlowsView.WriteCoverage(console, gathered, since);
+                if (!selection.SelectsAll)
+                {
+                    console.Paragraph("", "not shown: packets that do not match --from and --port", "grey");
+                }
             }
         );
         PrintNotes(context, gathered.Notes);
         return gathered.Silent > 0 ? ExitCodes.Unreachable : ExitCodes.Ok;
+    }
+
+    internal static FlowOrigin ParseSource(ClusterSpec spec, string text)
+    {
+        if (spec.Nodes.FirstOrDefault(node => node.Name == text) is { } source)
+        {
+            return new FlowOrigin([.. Cidrs.ParseAll(NodeAddresses.List(source))], source.Name);
+        }
+
+        if (Cidrs.TryParse(text, out var network))
+        {
+            return new FlowOrigin([network]);
+        }
+
+        // A namespace has no dots or colons, so a mistyped network is not taken for one. Flows have no labels to select by.
+        return text.Split('/') is [{ Length: > 0 } ns, var pod] && !ns.ContainsAny('.', ':') && !pod.Contains('=')
+            ? new FlowOrigin([], PodPrefix: text)
+            : throw TextFiles.Bad("--from", $"'{text}' is not a source of flows", SourceForms);
     }
 
     /// <summary>Prints new flows until Ctrl-C.</summary>

@@ -1,22 +1,23 @@
 using System.CommandLine;
 using System.Net;
-using System.Text.Json.Nodes;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
+using Slipway.Cli.Filter;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
+using Slipway.Core;
 using Slipway.Core.Cilium;
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Ports;
 using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Network;
 
-/// <summary>Shows which connections the spec's network policies would allow, before they are applied.</summary>
+/// <summary>Shows which connections the spec's network policies would allow, or which connections the cluster allows now.</summary>
 internal sealed class PolicySimulateCommand : SlipwayCommand
 {
     private readonly Option<string[]> _from = new("--from")
@@ -46,7 +47,9 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
     private readonly Option<bool> _live = new("--live")
     {
-        Description = "include the cluster's Services, hostPorts and node labels, and the network policies that Slipway did not create",
+        Description =
+            "answer for the cluster as it is now: its network policies and their mode, Talos' firewall, the XDP filter's bans, "
+            + "Services and hostPorts",
     };
 
     public PolicySimulateCommand()
@@ -65,6 +68,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
             "slipway policy simulate -f cluster.yaml --to worker1 --port 8899",
             "show who can reach the RPC of worker1, and which network policy allows it"
         ),
+        new("slipway policy simulate -f cluster.yaml --live --from 203.0.113.9", "show what an address can reach now"),
         new(
             "slipway policy simulate -f cluster.yaml --add mine.yaml",
             "include your own network policy; exits with code 7 if it blocks traffic that runs or administers the cluster"
@@ -78,135 +82,104 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var isLive = context.Get(_live);
-        var inputs = isLive
-            ? await ReadLiveInputsAsync(context, cancellationToken)
-            : await ReadOfflineInputsAsync(context, cancellationToken);
-        var (spec, nodes, files, forwarded) = inputs;
-        var networkPolicies = inputs.NetworkPolicies;
-        var added = await AddedAsync(context, spec, cancellationToken);
-        var mode = PolicyMode.Read(spec, CiliumValues.For(spec));
-        var findings = VlanBypass.Check(spec, files.File).ToList();
-        var firewalls = FinalFirewalls.Read(spec, files, findings);
-        var bySeverity = findings.Distinct().ToLookup(finding => finding.Severity);
-        // With --live, opening the session has already printed these warnings.
-        if (!isLive)
-        {
-            DiagnosticsView.Write(context.Output, [.. bySeverity[Severity.Warning]]);
-        }
-
-        Manifest[] policies = [.. PolicySet.For(spec), .. inputs.OtherPolicies, .. added];
-        var simulation = new PolicySimulation([.. policies, .. networkPolicies], mode: mode)
-        {
-            Firewalls = firewalls,
-            Forwarded = forwarded,
-            DroppedFamily = new ValueReader(CiliumValues.For(spec)).DroppedFamily,
-        };
-        var rows = TrafficTable.Build(nodes, simulation, Ends(_from, "--from"), Ends(_to, "--to"), Ports(context));
-        string[] cut =
-        [
-            .. ControlTraffic.FindCut(nodes, new PolicySimulation(policies, mode: mode)),
-            .. bySeverity[Severity.Error].Select(error => $"connections by Talos' firewall ({error.File}:{error.Line}): {error.Message}"),
-        ];
-        context.Output.Write("PolicySimulation", new Simulation(spec.Policies.Audit, cut, rows), console =>
-            TrafficView.Write(console, rows, cut, spec.Policies.Audit)
+        var (spec, simulation, cut, isAudit) = isLive
+            ? await SimulateLiveAsync(context, cancellationToken)
+            : await SimulateSpecAsync(context, cancellationToken);
+        var rows = TrafficTable.Build(
+            spec,
+            simulation,
+            Ends(_from, "--from"),
+            Ends(_to, "--to"),
+            PortArgument.ParseAll(context.Get(_ports))
         );
-        if (cut.Length == 0 && networkPolicies.Count > 0)
-        {
-            // Only warn: exit code 7 is for the policies that 'up' refuses, and 'up' does not read NetworkPolicies.
-            foreach (var traffic in ControlTraffic.FindCut(nodes, new PolicySimulation([.. policies, .. networkPolicies], mode: mode)))
-            {
-                context.Output.Warn($"Kubernetes NetworkPolicies would cut off {traffic}");
-            }
-        }
-
-        ExplainFirewall(context, spec, firewalls);
-        return cut.Length == 0 ? ExitCodes.Ok : ExitCodes.Unsafe;
+        var note = isLive
+            ? "Cilium is in audit mode: an audited connection gets through until you run 'slipway policy enforce'."
+            : "policies.audit is true: this is the result after 'slipway policy enforce'. --live shows what is open now.";
+        context.Output.Write("PolicySimulation", new Simulation(isAudit, cut, rows), console =>
+            TrafficView.Write(console, rows, cut, isAudit ? note : null)
+        );
+        return cut.Count == 0 ? ExitCodes.Ok : ExitCodes.Unsafe;
 
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
-            [.. (context.Get(option) ?? []).Select(text => NetworkEndArgument.Parse(nodes, name, text))];
+            [.. (context.Get(option) ?? []).Select(text => NetworkEndArgument.Parse(spec, name, text))];
     }
 
-    private static async Task<Inputs> ReadLiveInputsAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        var input = await SpecInput.ReadAsync(context, cancellationToken);
-        var files = input.OpenFolder();
-        await using var session = ClusterSession.Open(context, input);
-        using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
-        var spec = session.Spec;
-        var others = await LiveAsync(session, cluster, cancellationToken);
-        WarnOfRejected(context, spec, others);
-        var networkPolicies = await ReadNetworkPoliciesAsync(session, cluster, cancellationToken);
-        var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
-        var nodes = LiveLabels.AddTo(spec, seen);
-        var forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
-        var unknown = spec.Nodes.Where(node => seen.NodeFor(node) is null).Select(node => node.Name).ToList();
-        if (unknown.Count > 0)
-        {
-            context.Output.Warn($"not in Kubernetes, so only the labels in the spec are known: {string.Join(", ", unknown)}");
-        }
-
-        return new Inputs(spec, nodes, files, forwarded) { OtherPolicies = others, NetworkPolicies = networkPolicies };
-    }
-
-    private static async Task<Inputs> ReadOfflineInputsAsync(CommandContext context, CancellationToken cancellationToken)
+    /// <summary>Models the spec's policies and firewall as if they were enforced.</summary>
+    private async Task<Model> SimulateSpecAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
         var spec = loaded.Spec;
-        var forwarded = new ForwardedPorts(spec, new(CiliumValues.For(spec)), live: null, name => name);
         context.Output.Hint(
             "this simulation does not know node labels that exist only in Kubernetes, or Services and hostPorts, which bypass host "
                 + "policies and Talos' firewall; --live includes them"
         );
-        return new Inputs(spec, Nodes: spec, loaded.Files, forwarded);
-    }
-
-    /// <summary>Returns the Kubernetes NetworkPolicies that Cilium enforces, as Cilium policies.</summary>
-    private static async Task<IReadOnlyList<Manifest>> ReadNetworkPoliciesAsync(
-        ClusterSession session,
-        ICluster cluster,
-        CancellationToken cancellationToken
-    )
-    {
-        if (session.Desired.CiliumValues["k8sNetworkPolicy"] is JsonObject setting && $"{setting["enabled"]}" == "false")
-        {
-            return [];
-        }
-
-        var translator = new KubernetesPolicies(await cluster.ObjectsAsync("v1", "Namespace", cancellationToken));
-        var policies = await cluster.ObjectsAsync("networking.k8s.io/v1", "NetworkPolicy", cancellationToken);
-        return [.. policies.Select(translator.Translate)];
-    }
-
-    private static async Task<ForwardedPorts> ReadForwardedAsync(
-        ClusterSpec spec,
-        ICluster cluster,
-        ClusterObservation seen,
-        CancellationToken cancellationToken
-    ) =>
-        new(
-            spec,
-            new(CiliumValues.For(spec)),
-            [
-                .. await cluster.ObjectsAsync("v1", "Service", cancellationToken),
-                .. await cluster.ObjectsAsync("v1", "Pod", cancellationToken),
-            ],
-            name => spec.Nodes.FirstOrDefault(node => seen.NodeFor(node)?.Name == name)?.Name ?? name
-        );
-
-    private static void ExplainFirewall(CommandContext context, ClusterSpec spec, FirewallSimulation firewalls)
-    {
+        Manifest[] policies = [.. PolicySet.For(spec), .. await AddedAsync(context, spec, cancellationToken)];
+        var findings = VlanBypass.Check(spec, loaded.Files.File).ToList();
+        var firewalls = FinalFirewalls.Read(spec, loaded.Files, findings);
+        var bySeverity = findings.Distinct().ToLookup(finding => finding.Severity);
+        DiagnosticsView.Write(context.Output, [.. bySeverity[Severity.Warning]]);
         if (!firewalls.IsWhole)
         {
             context.Output.Warn("Talos' firewall is unknown where a config patch or base config has errors; 'slipway validate' names them");
         }
-        else if (!spec.ControlPlanes.Select(ClusterEnds.Node).All(firewalls.MayGuard))
+
+        var values = CiliumValues.For(spec);
+        var mode = PolicyMode.Read(spec, values);
+        var simulation = new PolicySimulation(policies, mode: mode)
         {
-            context.Output.Hint("Cilium's policies do not protect control planes; set policies.hostFirewall: true to restrict them");
-        }
-        else if (spec.Policies.Audit)
+            Firewalls = firewalls,
+            Forwarded = new ForwardedPorts(spec, new(values), live: null, name => name),
+            DroppedFamily = new ValueReader(values).DroppedFamily,
+        };
+        string[] cut =
+        [
+            .. ControlTraffic.FindCut(spec, new PolicySimulation(policies, mode: mode)),
+            .. bySeverity[Severity.Error].Select(error => $"connections by Talos' firewall ({error.File}:{error.Line}): {error.Message}"),
+        ];
+        return new Model(spec, simulation, cut, spec.Policies.Audit);
+    }
+
+    /// <summary>Models the present state of the XDP filter, the network policies and Talos' firewall.</summary>
+    private async Task<Model> SimulateLiveAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var spec = session.Spec;
+        var added = await AddedAsync(context, spec, cancellationToken);
+        var run = session.ReadOnlyContext();
+        await UpPhases.Gatherer(run).ObserveAllAsync(cancellationToken);
+        var observed = WrongMachines.Exclude(run.Wanted, run.Facts.Snapshot());
+        var seen = observed.Cluster;
+        var reach = new LiveReach(spec, observed);
+        foreach (var part in UnknownParts.Find(run.Wanted, observed))
         {
-            context.Output.Hint("Talos' firewall has no audit mode: it already drops connections");
+            context.Output.Warn($"could not read {part}");
         }
+
+        WarnOfRejected(context, spec, seen.OtherPolicies);
+        var translator = new KubernetesPolicies(await ListAsync("Namespace"));
+        var networkPolicies = SuspendedPolicies.SelectNetworkPolicies(seen).Select(translator.Translate).ToList();
+        var forwarded = new ForwardedPorts(spec, new(reach.Values), [.. await ListAsync("Service"), .. await ListAsync("Pod")], name =>
+            spec.Nodes.FirstOrDefault(node => seen.NodeFor(node)?.Name == name)?.Name ?? name
+        );
+        var filtered = spec.Nodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name)?.HasFilterExtension == true);
+        var filters = await new FilterReader(session.Fleet, spec, session.Time).ReadAsync([.. filtered], tables: true, cancellationToken);
+
+        var labeled = LiveLabels.AddTo(spec, seen);
+        var cut = FindCut([]);
+        // Only warn: exit code 7 is for the policies that 'up' refuses, and 'up' does not refuse NetworkPolicies.
+        foreach (var traffic in cut.Count == 0 && networkPolicies.Count > 0 ? FindCut(networkPolicies) : [])
+        {
+            context.Output.Warn($"Kubernetes NetworkPolicies would cut off {traffic}");
+        }
+
+        var simulation = reach.Simulate([.. added, .. networkPolicies], forwarded, new FilterSimulation(filters));
+        return new Model(labeled, simulation, cut, SuspendedPolicies.IsAudit(seen));
+
+        async Task<IReadOnlyList<Manifest>> ListAsync(string kind) =>
+            seen.ApiReady ? await run.Kubernetes.ObjectsAsync("v1", kind, cancellationToken) : [];
+
+        IReadOnlyList<string> FindCut(IEnumerable<Manifest> more) =>
+            ControlTraffic.FindCut(labeled, new([.. reach.Policies, .. added, .. more], mode: PolicyMode.Read(spec, reach.Values)));
     }
 
     private async Task<IReadOnlyList<Manifest>> AddedAsync(CommandContext context, ClusterSpec spec, CancellationToken cancellationToken)
@@ -245,26 +218,19 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
     }
 
-    private static async Task<IReadOnlyList<Manifest>> LiveAsync(
-        ClusterSession session,
-        ICluster cluster,
-        CancellationToken cancellationToken
-    )
-    {
-        var all = new List<Manifest>();
-        var own = session.Desired.Policies.Select(policy => policy.Id).ToHashSet();
-        foreach (var (apiVersion, kind) in PolicySet.Kinds)
-        {
-            own.UnionWith((await cluster.OwnedAsync(apiVersion, kind, cancellationToken)).Select(owned => owned.Id));
-            all.AddRange(await cluster.ObjectsAsync(apiVersion, kind, cancellationToken));
-        }
+    private sealed record Model(ClusterSpec Spec, PolicySimulation Simulation, IReadOnlyList<string> Cut, bool IsAudit);
 
-        return [.. all.Where(policy => !own.Contains(policy.Id))];
-    }
+    /// <param name="Audit">True if the spec, or with --live the cluster, is in audit mode.</param>
+    /// <param name="Cut">The connections needed to run or administer the cluster that the policies would drop.</param>
+    internal sealed record Simulation(bool Audit, IReadOnlyList<string> Cut, IReadOnlyList<TrafficRow> Connections);
+}
 
-    private IReadOnlyList<TrafficPort> Ports(CommandContext context) => [.. (context.Get(_ports) ?? []).Select(ParsePort)];
+/// <summary>Parses the values of --port.</summary>
+internal static class PortArgument
+{
+    public static IReadOnlyList<TrafficPort> ParseAll(IEnumerable<string>? texts) => [.. (texts ?? []).Select(Parse)];
 
-    private static TrafficPort ParsePort(string text)
+    private static TrafficPort Parse(string text)
     {
         var parts = text.Split('/');
         var protocol = parts.ElementAtOrDefault(1) ?? "tcp";
@@ -277,20 +243,6 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
         return new TrafficPort("", new PortRange(port, port), transport);
     }
-
-    /// <param name="Spec">The spec from which Slipway generates its network policies.</param>
-    /// <param name="Nodes">The spec with all known node labels added, because policies select nodes by label.</param>
-    private sealed record Inputs(ClusterSpec Spec, ClusterSpec Nodes, SpecFolder Files, ForwardedPorts Forwarded)
-    {
-        /// <summary>The cluster's Cilium policies that Slipway does not own.</summary>
-        public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
-
-        public IReadOnlyList<Manifest> NetworkPolicies { get; init; } = [];
-    }
-
-    /// <param name="Audit">True if the spec enables audit mode, where Cilium only reports what it would drop.</param>
-    /// <param name="Cut">The connections needed to run or administer the cluster that the policies would drop.</param>
-    internal sealed record Simulation(bool Audit, IReadOnlyList<string> Cut, IReadOnlyList<TrafficRow> Connections);
 }
 
 /// <summary>Parses the source or destination of a connection from the command line.</summary>

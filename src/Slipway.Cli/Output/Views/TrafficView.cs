@@ -14,7 +14,7 @@ internal static class TrafficView
     /// <summary>The maximum width of the name column on a terminal. A longer name is printed on its own line.</summary>
     private const int LongestName = 34;
 
-    public static void Write(IAnsiConsole console, IReadOnlyList<TrafficRow> rows, IReadOnlyList<string> cut, bool audit)
+    public static void Write(IAnsiConsole console, IReadOnlyList<TrafficRow> rows, IReadOnlyList<string> cut, string? note)
     {
         foreach (var target in rows.GroupBy(row => row.To))
         {
@@ -36,9 +36,9 @@ internal static class TrafficView
             console.Line($"[red]cuts off[/] {connection}");
         }
 
-        if (audit)
+        if (note is not null)
         {
-            console.Paragraph("", "policies.audit is true: until you run 'slipway policy enforce', Cilium only reports closed ports.");
+            console.Paragraph("", note);
         }
     }
 

@@ -71,7 +71,8 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
     /// <summary>
     /// Like <see cref="Ask"/>, but for one address, so that a flood from other addresses cannot push its flows out of the response.
     /// </summary>
-    public IReadOnlyList<string> AskAbout(IPAddress address, TimeSpan back) => [.. Ask(back, null), $"\"{address}\""];
+    public IReadOnlyList<string> AskAbout(IPAddress address, TimeSpan back, DateTimeOffset? before = null) =>
+        [.. Ask(back, before), $"\"{address}\""];
 
     private static DateTimeOffset? ReadTime(LenientJson time) =>
         DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out var read) ? read : null;

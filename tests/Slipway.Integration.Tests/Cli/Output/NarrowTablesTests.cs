@@ -23,14 +23,14 @@ public sealed class NarrowTablesTests
         var spec = Clusters.Usual.WithPolicies(policies => policies with { Audit = false, DenyCidrs = ["203.0.113.0/24"] });
         var policies = new PolicySimulation(PolicySet.For(spec));
 
-        var all = Written(console => TrafficView.Write(console, TrafficTable.Build(spec, policies, [], [], []), [], audit: false));
+        var all = Written(console => TrafficView.Write(console, TrafficTable.Build(spec, policies, [], [], []), [], note: null));
         Assert.Contains("  strangers               gossip\n", all, StringComparison.Ordinal);
         Assert.Contains("  denied 203.0.113.0/24   -\n", all, StringComparison.Ordinal);
         Assert.Contains("  operators 192.0.2.0/24  gossip, Talos API, kubelet\n", all, StringComparison.Ordinal);
 
         var node = ClusterEnds.Node(spec.Nodes[^1]);
         var one = Written(console =>
-            TrafficView.Write(console, TrafficTable.Build(spec, policies, [ClusterEnds.Stranger(spec)], [node], []), [], audit: false)
+            TrafficView.Write(console, TrafficTable.Build(spec, policies, [ClusterEnds.Stranger(spec)], [node], []), [], note: null)
         );
         Assert.Contains(
             "  strangers, RPC 8899-8900/tcp: dropped\n      ingress not allowed by slipway-validators",

@@ -38,6 +38,8 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// </summary>
     internal FlowTimeLimit? Judged { get; init; }
 
+    internal FlowSelection Selection { get; init; } = new([], []);
+
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)
     {
         var agents = await AgentPods.FindByNodeAsync(pods, cancellationToken);
@@ -50,7 +52,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         var fresh = answers.SelectMany(answer => TakeNew(answer.Node, answer.Flows ?? []));
         var gaps = answers.SelectMany(answer => answer.Gaps).ToList();
         return new GatheredFlows(
-            [.. fresh.OrderBy(flow => flow.Time)],
+            [.. fresh.Where(Selection.Matches).OrderBy(flow => flow.Time)],
             answers.Count(answer => answer.Flows is null),
             [.. gaps.Select(gap => $"{gap}")]
         )
@@ -103,7 +105,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Reads the flow log in pages from the newest flow backwards, because the whole log is too large for one response.</summary>
     private async Task<Answer<Reading>> ReadLogAsync(FlowLogFile file, AgentQueries agent, CancellationToken cancellationToken)
     {
-        var answer = await agent.RunAsync(file.Ask(back, null), FlowLogFile.Read, cancellationToken);
+        var answer = await agent.RunAsync(Ask(before: null), FlowLogFile.Read, cancellationToken);
         if (answer.Value is not { } page)
         {
             return new(answer.Command, null, answer.Problem);
@@ -112,7 +114,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         var log = page.Log;
         for (var pages = 1; page is { IsFull: true, End: not null, Log.Flows: [var oldest, ..] } && pages < MaxPages; pages++)
         {
-            if ((await agent.RunAsync(file.Ask(back, oldest.Time), FlowLogFile.Read, cancellationToken)).Value is not { } older)
+            if ((await agent.RunAsync(Ask(oldest.Time), FlowLogFile.Read, cancellationToken)).Value is not { } older)
             {
                 break;
             }
@@ -132,6 +134,9 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
             _ => null,
         };
         return new(answer.Command, new Reading(FlowCoverage.Log, log, reach));
+
+        IReadOnlyList<string> Ask(DateTimeOffset? before) =>
+            Selection.OnlyAddress is { } address ? file.AskAbout(address, back, before) : file.Ask(back, before);
     }
 
     private async Task<Answer<Reading>> ReadBufferAsync(string node, AgentQueries agent, CancellationToken cancellationToken)
