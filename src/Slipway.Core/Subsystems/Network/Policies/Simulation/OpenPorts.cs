@@ -30,7 +30,7 @@ internal sealed class OpenPorts(IReadOnlyList<PortState> states)
             return All.Count == 0 ? "none" : ShortList.Names(All, MaxRanges);
         }
 
-        IReadOnlyList<string> closed =
+        List<string> closed =
             Internal.Count == 0
                 ? ["the internal ports", .. List(state => state is { IsOpen: false, IsInternal: false })]
                 : List(state => !state.IsOpen);
