@@ -146,6 +146,32 @@ public sealed class XdpCommandsTests
     }
 
     [Fact]
+    public async Task A_live_simulation_knows_the_filters_bans_and_its_mode()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, TestContext.Current.CancellationToken);
+        await AddFilterAsync(lab);
+        await lab.ChangeSpecAsync(spec => spec + "\npolicies: {denyCIDRs: [203.0.113.0/24]}\n", TestContext.Current.CancellationToken);
+        var up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error);
+
+        var run = await lab.SlipwayAsync(
+            "policy",
+            "simulate",
+            "--live",
+            "--from",
+            "203.0.113.9",
+            "--to",
+            "w1",
+            "--port",
+            "8001/udp",
+            "-o",
+            "json"
+        );
+
+        Assert.Contains("the XDP filter bans 203.0.113.9, but drops nothing in mode observe", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_node_without_the_extension_is_told_and_bad_input_is_bad_input()
     {
         await using var lab = await Lab.StartAsync(1, 1, TestContext.Current.CancellationToken);
