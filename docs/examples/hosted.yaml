@@ -13,7 +13,7 @@ network:
   tunnel: vxlan
 policies:
   audit: false
-  hostFirewall: true # enables Talos' ingress firewall on all nodes, including the control planes
+  hostFirewall: true # all nodes block by default, so outsiders cannot reach the control planes' Talos API and Kubernetes API
   gossip: 8000-8030
 xdp:
   mode: guard

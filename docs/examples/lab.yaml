@@ -1,5 +1,6 @@
 # Two machines on one public network with DHCP: a control plane, and a validator that follows testnet without voting.
-# Network policies stay in audit mode. The XDP filter is off, so you do not need to build an installer image.
+# Network policies stay in audit mode, because policies.audit is omitted. Talos' firewall still closes the internal ports.
+# The XDP filter is off, so you do not need to build an installer image.
 # Replace the addresses, serial numbers and fingerprint with those that 'slipway init' reports.
 name: lab
 endpoint: https://203.0.113.11:6443
