@@ -45,7 +45,7 @@ public sealed class EnforcementTests
         await lab.ChangeSpecAsync(spec => spec + "\npolicies: {gossip: 8000-8030} # mine\n", Cancel);
         Assert.Equal(0, (await lab.UpAsync()).ExitCode);
         var original = await ReadSpecAsync(lab);
-        await lab.ChangeSpecAsync(spec => spec.Replace("8000-8030", "8000-8040", StringComparison.Ordinal), Cancel);
+        await lab.ChangeSpecAsync(spec => spec + "\npatches: {all: [{machine: {nodeLabels: {pending: change}}}]}\n", Cancel);
         Assert.Contains("other changes are pending", await EnforceAsync(lab, 7, "--yes"), StringComparison.Ordinal);
         await lab.ChangeSpecAsync(_ => original, Cancel);
         Assert.Contains("needs approval", await EnforceAsync(lab, 7), StringComparison.Ordinal);
@@ -58,44 +58,56 @@ public sealed class EnforcementTests
         Assert.Equal(original.Replace("{gossip", "{audit: false, gossip", StringComparison.Ordinal), await ReadSpecAsync(lab));
         Assert.Equal("proven", await JudgeNamesAsync(lab));
 
-        // Nobody has run 'up' with the new mode yet. A mistake in the spec does not stop the switch.
+        // A mistake in the spec does not stop the switch.
         await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audti: false", StringComparison.Ordinal), Cancel);
         var audit = await lab.SlipwayAsync("policy", "audit", "-f", "cluster.yaml", "--yes");
         Assert.True(audit.ExitCode == 0, audit.Error);
         Assert.Matches("warning: .*audti", audit.Error);
-        await lab.ChangeSpecAsync(spec => spec.Replace("audti: false", "audit: false", StringComparison.Ordinal), Cancel);
+        await lab.ChangeSpecAsync(spec => spec.Replace("audit: true, audti: false", "audit: false", StringComparison.Ordinal), Cancel);
 
-        // No run half undoes the switch: 'up' refuses, and a run for one node leaves it alone.
-        var refused = await lab.UpAsync();
-        Assert.True(refused.ExitCode == 7, refused.Error);
-        Assert.Matches(@"set policies.audit: true[\s\S]*policy\s+enforce", refused.Error);
-        var status = await lab.SlipwayAsync("status");
-        Assert.Matches(@"1 change is pending: .*\n +fix: .*slipway policy enforce", status.Out);
+        // A run for one node leaves the switch alone, and 'up' follows the spec.
         var one = await lab.SlipwayAsync("up", "-f", "cluster.yaml", "--yes", "--node", "w1");
         Assert.True(one.ExitCode == 0, one.Error);
         var open = (await lab.PlanAsync()).Out;
-        Assert.Contains("1 object will be updated", open, StringComparison.Ordinal);
+        Assert.Contains("restart the agents that are in audit mode", open, StringComparison.Ordinal);
         Assert.Contains("blocks Jupiter API pods from reaching", open, StringComparison.Ordinal);
-        Assert.Matches("problem: .* in force on w1; .* not dropped; .*slipway policy enforce", open);
-        await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audit: true", StringComparison.Ordinal), Cancel);
+        var again = await lab.SlipwayAsync("up", "--yes", "--progress", "plain");
+        Assert.True(again.ExitCode == 0, again.Error);
+        Assert.Contains("w1: reachable with enforced policies", again.Error + again.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("was interrupted", again.Error, StringComparison.Ordinal);
+
+        Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
+        Assert.Contains("audit: true", await ReadSpecAsync(lab), StringComparison.Ordinal);
         Assert.Equal("not-applicable", await JudgeNamesAsync(lab));
-        var audited = await lab.UpAsync();
-        Assert.True(audited.ExitCode == 0, audited.Error);
-        Assert.DoesNotContain("was interrupted", audited.Error, StringComparison.Ordinal);
 
         // Back to enforced policies: a rollback tries them on each node, too.
         var back = await lab.SlipwayAsync("rollback", "-f", "cluster.yaml", "--yes", "--progress", "plain");
         Assert.True(back.ExitCode == 0, back.Error);
         Assert.Contains("w1: reachable with enforced policies", back.Error + back.Out, StringComparison.Ordinal);
 
-        // The emergency switch is also undone on cp1, which no host policy selects.
+        // A switch that reaches only the agents is also undone on cp1, which no host policy selects.
+        await lab.ChangeSpecAsync(spec => spec.Replace("audit: true", "audit: &mode false", StringComparison.Ordinal), Cancel);
         Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
         var dryRun = await EnforceAsync(lab, 0, "--dry-run");
         Assert.Contains("test enforced policies on w1", dryRun, StringComparison.Ordinal);
         Assert.DoesNotContain("The network policies are enforced.", dryRun, StringComparison.Ordinal);
         await LeaveTrialRunningAsync(lab, "w1");
-        Assert.Contains("restart the agents on w1, cp1", await EnforceAsync(lab, 0, "--yes"), StringComparison.Ordinal);
+        Assert.Contains("cp1: restarting its Cilium agent", await EnforceAsync(lab, 0, "--yes"), StringComparison.Ordinal);
         Assert.Contains("No changes", await EnforceAsync(lab, 0, "--dry-run"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_first_host_policy_of_a_running_cluster_is_tested_without_suspending_other_policies()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, Cancel);
+        await lab.ChangeSpecAsync(spec => spec + "\npolicies: {enabled: false, audit: false, gossip: 8000-8030}\n", Cancel);
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+
+        var enforced = await EnforceAsync(lab, 0, "--yes");
+
+        Assert.Contains("w1: reachable with enforced policies", enforced, StringComparison.Ordinal);
+        Assert.DoesNotContain("policyAuditMode", enforced, StringComparison.Ordinal);
+        Assert.Contains("No changes", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
     }
 
     /// <summary>As a killed run does: the node enforces its policies until the trial's timer expires.</summary>

@@ -153,7 +153,7 @@ public static class GoodSpecs
           rpc: 8899
           rpcClients: [operators, nodes]
           open:
-            failover: {ports: [9898/udp], from: [nodes, 198.18.0.0/15]}
+            failover: {ports: [9898/udp], from: [nodes, 198.18.0.0/15], to: [workers]}
           validatorPods: {app: agave}
           jupiter:
             namespace: jup

@@ -23,12 +23,26 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     private readonly FirewallPatches _firewall = new();
 
     /// <summary>Renders the node's config; null if that is impossible. Validation is skipped, because the node already runs.</summary>
-    public Sensitive? Render(LiveNode node, IReadOnlyList<Sensitive> patches) =>
-        VersionTable.Known.Talos.IsOlder(node.Talos) ? null : NodeRenderer.RenderUnchecked(Request(node, patches));
+    public Sensitive? Render(LiveNode node, IReadOnlyList<Sensitive> patches)
+    {
+        var request = Request(node, patches);
+        var config = RenderUnchecked(node, request);
+        if (config is null || FirewallConfig.Read(node.Config).Members is not { } members)
+        {
+            return config;
+        }
 
-    /// <summary>The number of settings that patches would have to change.</summary>
+        // The addresses that only the live rules list need no patch, because 'up' keeps them for as long as a machine has them.
+        var rendered = FirewallConfig.Read(config);
+        var missing = rendered.FindMissing(members.SingleAddresses);
+        return rendered.Edit(new(request.Spec, request.Node), missing, MemberAddresses.None, NodeSubnets.None).Text;
+    }
+
+    /// <summary>The number of settings that patches would have to change, apart from the firewall.</summary>
     public int CountDifferences(LiveNode node) =>
-        Render(node, []) is { } config ? ConfigDiff.Between(config.Reveal(), node.Config.Reveal()).Count : int.MaxValue;
+        RenderUnchecked(node, WithoutFirewall(Request(node, []))) is { } config
+            ? ConfigDiff.Between(config.Reveal(), node.ConfigWithoutFirewall.Reveal()).Count
+            : int.MaxValue;
 
     /// <summary>
     /// Finds the patches that the node needs in addition to the shared patches; null if no config can be rendered with the shared patches.
@@ -88,6 +102,15 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
         return patches;
     }
 
+    private static Sensitive? RenderUnchecked(LiveNode node, RenderRequest request) =>
+        VersionTable.Known.Talos.IsOlder(node.Talos) ? null : NodeRenderer.RenderUnchecked(request);
+
+    private static RenderRequest WithoutFirewall(RenderRequest request) =>
+        request with
+        {
+            Spec = request.Spec with { Policies = request.Spec.Policies with { HostFirewall = false } },
+        };
+
     private static bool IsOfInstall(string path) => s_install.Any(start => path.StartsWith(start, StringComparison.Ordinal));
 
     private static IReadOnlyList<Sensitive> Unfinished(LiveNode node, ImportOutput output, IReadOnlyList<Sensitive> patches)
@@ -124,7 +147,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     /// Rewrites the config's links in the form that the spec's keys render. Otherwise a patch would override later edits of those keys.
     /// </summary>
     private Sensitive WithLinks(Sensitive live, LiveNode node) =>
-        ImportedLinks.CanAddLinks(node) && Render(node, []) is { } plain
+        ImportedLinks.CanAddLinks(node) && RenderUnchecked(node, WithoutFirewall(Request(node, []))) is { } plain
             ? new Sensitive(ImplicitSettings.DescribeLinks(node.Seen, live.Reveal(), plain.Reveal()))
             : live;
 
@@ -173,11 +196,9 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     private RenderRequest Request(LiveNode node, IReadOnlyList<Sensitive> patches)
     {
         var stanza = spec.Nodes.First(other => other.Name == node.Name);
-        // Slipway's firewall is new to a node that lacks its rules. No patch must delete them, so that the next 'up' adds them.
-        var policies = FirewallConfig.Read(node.Config).Members is null ? spec.Policies with { HostFirewall = false } : spec.Policies;
-        return new RenderRequest
+        var request = new RenderRequest
         {
-            Spec = spec.For(stanza) with { Policies = policies },
+            Spec = spec.For(stanza),
             Node = stanza,
             Secrets = cluster.Secrets,
             CiliumValues = _values,
@@ -185,5 +206,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
             Firewall = _firewall,
             Patches = [.. patches.Select(patch => new PatchSource("patch", patch.Reveal()))],
         };
+        // Slipway's firewall is new to a node that lacks its rules. No patch must delete them, so that the next 'up' adds them.
+        return FirewallConfig.Read(node.Config).Members is null ? WithoutFirewall(request) : request;
     }
 }

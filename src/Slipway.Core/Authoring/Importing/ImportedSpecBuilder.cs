@@ -110,7 +110,9 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
     private YamlMappingNode Network(SpecChoices choices, int mtu)
     {
         var settings = _lead.Settings;
-        var operators = cluster.NeedsNewCilium && !_policies.Any ? cluster.OperatorCidrs : _policies.OperatorCidrs;
+        // Prefer the policies, because a rule of the firewall may have more sources.
+        var live = _policies.OperatorCidrs is [_, ..] ? _policies.OperatorCidrs : FirewallConfig.Read(_lead.Config).Operators;
+        var operators = live.Count == 0 && cluster.NeedsNewCilium && !_policies.Any ? cluster.OperatorCidrs : live;
         var virtualIp = choices.HasVirtualIp ? VirtualIp : null;
         var hasDefaultDomain = settings.DnsDomain == new NetworkSpec().DnsDomain;
         return YamlBuilder.Map(

@@ -77,6 +77,8 @@ public sealed record LiveNode(NodeObservation Seen, string Address, string? Regi
 {
     internal ReleaseVersion Talos { get; } = Seen.Talos ?? throw new ArgumentException("a node without a version", nameof(Seen));
 
+    internal Sensitive ConfigWithoutFirewall => FirewallConfig.Read(Config).WithoutRules;
+
     internal Sensitive Config { get; } = Seen.Config ?? throw new ArgumentException("a node without a config", nameof(Seen));
 
     internal NodeDetail Detail { get; init; } = NodeDetail.Nothing;

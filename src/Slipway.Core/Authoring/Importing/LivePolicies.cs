@@ -29,7 +29,9 @@ internal sealed class LivePolicies
 
     /// <summary>Networks that reach the Talos API and the Kubernetes API, but not etcd.</summary>
     public IReadOnlyList<string> OperatorCidrs =>
-        Rules("slipway-validators", "ingress").Where(IsForOperators).Select(rule => Texts(rule["fromCIDR"])).FirstOrDefault() ?? [];
+        Rules("slipway-validators", "ingress").Where(IsForOperators).Select(rule => Texts(rule["fromCIDR"])).FirstOrDefault()
+        ?? Rules("slipway-hubble", "ingress").Select(rule => Texts(rule["fromCIDR"])).FirstOrDefault(cidrs => cidrs.Count > 0)
+        ?? [];
 
     /// <summary>Writes the spec's 'policies' section. Settings that have their default value are omitted.</summary>
     public YamlMappingNode Section(bool audit, bool hostFirewall)

@@ -25,7 +25,7 @@ internal static class AddressRefusals
         foreach (var (node, seen) in running.Where(pair => pair.Seen.Config!.Reveal() != desired.Configs[pair.Node.Name].Reveal()))
         {
             var now = LiveNetwork.Read(seen, NodeDetail.Nothing, FirewallConfig.Read(seen.Config!).Settings, node.Address);
-            var wanted = new NodeNetwork(desired.Spec.NetworkOf(node).Links, members.Complete(node).Settings, node.Address);
+            var wanted = members.ChooseSubnets(node).ApplyTo(desired.Spec.NetworkOf(node), node.Address);
             var etcdMove = node.Role == NodeRole.ControlPlane ? FindMove(now.EtcdAddresses, wanted.EtcdAddresses) : null;
             var move = etcdMove ?? FindMove(now.KubeletAddresses, wanted.KubeletAddresses);
             if (move is null)

@@ -87,9 +87,9 @@ internal static class PolicyKeys
             .Key(
                 "denyCIDRs",
                 Networks(most: 1024),
-                "Source networks to block. Enforced network policies drop their packets on all nodes and pods. In the modes guard and "
-                    + "enforce, the XDP filter also drops their packets on the ports that it protects. The addresses of operators, nodes "
-                    + "and pods are never blocked.",
+                "Source networks to block. Talos' firewall drops their packets on all nodes, and enforced network policies also on all pods. In "
+                    + "the modes guard and enforce, the XDP filter drops them on the ports that it protects. The addresses of operators, "
+                    + "nodes and pods are never blocked.",
                 policies => policies.DenyCidrs,
                 (policies, ranges) => policies with { DenyCidrs = ranges }
             );

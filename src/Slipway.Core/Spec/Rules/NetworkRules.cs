@@ -247,7 +247,7 @@ internal static class NetworkRules
                 key,
                 "Talos' firewall would block all operators: network.operatorCIDRs is empty",
                 "network.operatorCIDRs",
-                "with policies.hostFirewall: false, only Cilium's network policies apply"
+                "without this key, the firewall still closes the internal ports"
             );
         }
 
@@ -262,7 +262,7 @@ internal static class NetworkRules
                 address,
                 $"Talos' firewall needs the IP address of every node, but {address.Text} is a DNS name",
                 "an IP address",
-                "use the node's IP address, or set policies.hostFirewall: false"
+                "use the node's IP address, or remove policies.hostFirewall"
             );
         }
     }

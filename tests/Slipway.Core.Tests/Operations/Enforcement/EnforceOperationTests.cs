@@ -9,10 +9,9 @@ namespace Slipway.Core.Tests.Operations.Enforcement;
 public sealed class EnforceOperationTests
 {
     [Theory]
-    [InlineData("policies: {enabled: false}", "cluster.yaml", "policies.enabled is false")]
     [InlineData("policies: {audit: &shared true}", "cluster.yaml", "cannot be changed automatically")]
     [InlineData("policies: {audit: true}", null, "cannot be changed automatically")]
-    public void Disabled_policies_and_specs_that_cannot_be_edited_are_refused(string keys, string? path, string message)
+    public void Specs_that_cannot_be_edited_are_refused(string keys, string? path, string message)
     {
         var error = Assert.Throws<BadInputException>(() => EnforceOperation.CreateEdit(CreateSource(keys, path)));
 
@@ -23,20 +22,29 @@ public sealed class EnforceOperationTests
     public void A_spec_that_already_enforces_policies_is_not_edited() =>
         Assert.Null(EnforceOperation.CreateEdit(CreateSource("policies: {audit: false}", path: null)));
 
-    [Theory]
-    [InlineData("cilium: {values: {policyAuditMode: true}}", "remove policyAuditMode")]
-    [InlineData("", "give a worker 'profile: ")]
-    public async Task Enforcement_that_would_be_overridden_or_untested_is_refused(string keys, string hint)
+    [Fact]
+    public void Disabled_policies_are_enabled_and_enforced()
     {
+        var source = CreateSource("policies: {enabled: false}", "cluster.yaml");
+
+        var policies = source.Read(EnforceOperation.CreateEdit(source)!.After).Policies;
+
+        Assert.Equal((true, false), (policies.Enabled, policies.Audit));
+    }
+
+    [Fact]
+    public async Task Enforcement_that_the_Helm_values_would_override_is_refused()
+    {
+        const string Keys = "cilium: {values: {policyAuditMode: true}}";
         using var cluster = new FakeCluster(controlPlanes: 1, workers: 1);
-        cluster.Desired = SingleWorker.Render("", keys + "\npolicies: {audit: false}");
-        var source = CreateSource(keys, "cluster.yaml");
+        cluster.Desired = SingleWorker.Render("", Keys + "\npolicies: {audit: false}");
+        var source = CreateSource(Keys, "cluster.yaml");
         var operation = EnforceOperation.Create(source, EnforceOperation.CreateEdit(source));
         var run = cluster.Context(new ReadOnlyJournal(cluster.Folder.Path));
 
         var error = await Assert.ThrowsAsync<BadInputException>(() => operation(run, TestContext.Current.CancellationToken));
 
-        Assert.Contains(hint, Assert.Single(error.Diagnostics).Hint, StringComparison.Ordinal);
+        Assert.Contains("remove policyAuditMode", Assert.Single(error.Diagnostics).Hint, StringComparison.Ordinal);
     }
 
     private static SpecSource CreateSource(string clusterKeys, string? path) =>

@@ -13,6 +13,7 @@ public sealed class UpPhasesTests
                 .Concat([PhaseIds.ValidatorSettings, PhaseIds.Keys, PhaseIds.Validators, PhaseIds.ValidatorRestart, PhaseIds.Identities])
                 .Concat([PhaseIds.Installers, PhaseIds.KeptNetwork, PhaseIds.InstallWorkers, PhaseIds.UpgradeWorkers])
                 .Concat([PhaseIds.ApiServers, PhaseIds.BootEntries, PhaseIds.Cni, PhaseIds.OldRules])
+                .Concat([PhaseIds.FirewallRules, PhaseIds.FirewallCleanup, PhaseIds.Agents])
                 .Order(StringComparer.Ordinal),
             UpPhases.Phases.Select(phase => phase.Id).Order(StringComparer.Ordinal)
         );

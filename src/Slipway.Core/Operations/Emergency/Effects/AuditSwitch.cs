@@ -3,6 +3,7 @@ using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Reporting;
@@ -145,9 +146,18 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
 
     private static async Task<Proposal> ProposeReleaseAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
+        // This run must not count as the continuation of another.
+        if (
+            JournalReader.FindLastLockedRun(readOnly.Folder, readOnly.Ports.Time.GetUtcNow()) is { } last
+            && !JournalReader.Read(last).Finished
+        )
+        {
+            throw new SlipwayException(FailureReason.Unsafe, "the last run has not finished");
+        }
+
         await UpPhases.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
         var observed = readOnly.Facts.Snapshot();
-        if (!CiliumPlanner.DiffersOnlyInPolicyMode(readOnly.Desired, observed.Cluster))
+        if (!CiliumPlanner.DiffersOnlyInAuditMode(readOnly.Desired, observed.Cluster))
         {
             throw new SlipwayException(FailureReason.Unsafe, "Cilium's release could not be read, or has other pending changes");
         }

@@ -5,8 +5,8 @@ using Slipway.Core.Policies.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// 'slipway policy enforce': runs 'up' with enforced policies in the spec. It tests them first, so a failed trial changes neither the spec
-/// nor the cluster.
+/// 'slipway policy enforce': runs 'up' with enforced policies in the spec. It tests them first, so a failed trial leaves the spec and the
+/// cluster in audit mode.
 /// </summary>
 internal static class EnforceOperation
 {
@@ -97,7 +97,7 @@ internal static class EnforceOperation
             phases.Insert(start, DeparturePhases.WriteSpec(edit));
         }
 
-        // The run tests again when it has changed the firewall and the policies.
+        // The run tests again when it has changed the firewall.
         if (hasPolicies && enforcement.Guarded.FindAll(node => isReleaseInAudit || auditing.Contains(node)) is [_, ..] tested)
         {
             phases.Insert(start, CreateTrial(tested));
@@ -127,7 +127,7 @@ internal static class EnforceOperation
                 action.Phase is not (PhaseIds.Access or PhaseIds.FirewallRules or PhaseIds.Policies or PhaseIds.Agents)
             )
             .Where(action => !PhaseIds.IsOfAddresses(action.Phase))
-            .Where(action => action.Phase != PhaseIds.Cilium || !CiliumPlanner.DiffersOnlyInPolicyMode(desired, observed.Cluster))
+            .Where(action => action.Phase != PhaseIds.Cilium || !IsOfPolicies(desired, observed.Cluster))
             .ToList();
         if (unrelated.Count > 0)
         {
@@ -140,17 +140,28 @@ internal static class EnforceOperation
         }
     }
 
+    /// <summary>True if the release changes only its mode, or gets its host firewall and the values that go with it.</summary>
+    private static bool IsOfPolicies(DesiredState desired, ClusterObservation cluster) =>
+        CiliumPlanner.DiffersOnlyInAuditMode(desired, cluster)
+        || (
+            cluster.Release is { } live
+            && live.Version == desired.Spec.Cilium.Version
+            && !new ValueReader(live.Values).Flag("hostFirewall/enabled")
+        );
+
     private static PhaseDefinition CreateTrial(List<NodeSpec> nodes)
     {
         var names = ShortList.Names(nodes.ConvertAll(node => node.Name), 5);
         var action = PlannedAction.Execute(CiliumPlanner.Target, $"test enforced policies on {names}") with
         {
             TargetKind = TargetKind.Release,
-            Consequences = ["if a node becomes unreachable, it reverts to audit mode within a minute, and nothing else is changed"],
+            Consequences = ["if a node becomes unreachable, it reverts to audit mode within a minute, and the spec is not changed"],
         };
-        return CreatePhase("policy-trial", "Test enforced policies", action, (run, token) =>
-            EnforcementTrial.For(run).RunAsync(nodes, token)
-        );
+        return CreatePhase("policy-trial", "Test enforced policies", action, async (run, token) =>
+        {
+            await PolicyModeChange.For(run).ApplyPoliciesAsync(token);
+            await EnforcementTrial.For(run).RunAsync(nodes, token);
+        });
     }
 
     private static PhaseDefinition CreateHostAudit()

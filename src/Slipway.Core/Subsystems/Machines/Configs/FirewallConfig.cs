@@ -26,6 +26,7 @@ internal sealed class FirewallConfig
         var nodes = ListSubnets(documents, IngressRules.ForNodes);
         var controlPlanes = ListSubnets(documents, IngressRules.ForControlPlanes);
         HasEtcdRule = controlPlanes is not null;
+        Operators = [.. (ListSubnets(documents, IngressRules.ForKubelet) ?? []).Except(nodes ?? [])];
         Members = nodes is null ? null : new(nodes, controlPlanes ?? []);
     }
 
@@ -35,6 +36,11 @@ internal sealed class FirewallConfig
 
     /// <summary>The sources of Slipway's rules for nodes and for control planes; null if the config lacks these rules.</summary>
     public MemberAddresses? Members { get; }
+
+    /// <summary>The networks that Slipway's rules admit to the kubelet besides nodes and pods.</summary>
+    public IReadOnlyList<string> Operators { get; }
+
+    public Sensitive WithoutRules => field ??= new(MachineConfigText.Write(ListOtherDocuments()));
 
     private bool HasEtcdRule { get; }
 
@@ -78,9 +84,9 @@ internal sealed class FirewallConfig
 
     /// <summary>Returns the config with the whole firewall of another config.</summary>
     public FirewallConfig WithRulesOf(FirewallConfig other) =>
-        HasSameRules(other)
-            ? this
-            : Write([.. Parse(Text.Reveal()).Where(document => !FirewallChain.IsPart(document)), .. Parse(other._rules)]);
+        HasSameRules(other) ? this : Write([.. ListOtherDocuments(), .. Parse(other._rules)]);
+
+    private IEnumerable<ConfigDocument> ListOtherDocuments() => Parse(Text.Reveal()).Where(document => !FirewallChain.IsPart(document));
 
     /// <summary>Keeps the single addresses last and in order, so that a rule's text does not depend on the order of its edits.</summary>
     private static void EditSources(YamlMappingNode rule, List<string> added, HashSet<string> removed)

@@ -65,7 +65,7 @@ internal static class FirewallPlanner
                 .With(SettingRisks.Assess(differences, observed.Nodes[node.Name].Talos)) with
             {
                 Consequences = [.. subnets.Describe()],
-                Trial = new NetworkTrial(NetworkTrial.Usual, Refusal: null),
+                Trial = differences.Count > 0 ? new NetworkTrial(NetworkTrial.Usual, Refusal: null) : null,
             };
             yield return new(node, action, replaced.Edit(new(desired.Spec, node), MemberAddresses.None, MemberAddresses.None, subnets));
         }

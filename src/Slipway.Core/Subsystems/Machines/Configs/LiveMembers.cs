@@ -57,8 +57,7 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
     public MemberAddresses FindUnexplained(NodeSpec node)
     {
         var rendered = FirewallConfig.Read(desired.Configs[node.Name]).Members ?? MemberAddresses.None;
-        return ReadLive(node)?.Members?.Except(rendered).Except(Needed).Where(range => Cidrs.Single(range) == range)
-            ?? MemberAddresses.None;
+        return ReadLive(node)?.Members?.Except(rendered).Except(Needed).SingleAddresses ?? MemberAddresses.None;
     }
 
     /// <summary>Returns the addresses of these nodes: those in the spec, and those that their machines report.</summary>

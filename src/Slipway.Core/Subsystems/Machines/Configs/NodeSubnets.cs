@@ -51,6 +51,19 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
     public NodeSubnets FindMissing(NetworkSettings settings) =>
         new(settings.KubeletSubnets.Count == 0 ? Kubelet : [], settings.EtcdSubnets.Count == 0 ? Etcd : []);
 
+    /// <summary>Returns the network with these subnets, where it has none of its own.</summary>
+    public NodeNetwork ApplyTo(NodeNetwork network, string address)
+    {
+        var own = network.Settings;
+        var missing = FindMissing(own);
+        var settings = own with
+        {
+            KubeletSubnets = [.. own.KubeletSubnets, .. missing.Kubelet],
+            EtcdSubnets = [.. own.EtcdSubnets, .. missing.Etcd],
+        };
+        return new(network.Links, settings, address);
+    }
+
     public IEnumerable<string> Describe()
     {
         if (Kubelet.Count > 0)

@@ -283,10 +283,10 @@ public static class CiliumPlanner
         }
     }
 
-    /// <summary>True if the release was read, and differs from the spec at most in whether it enforces policies.</summary>
-    internal static bool DiffersOnlyInPolicyMode(DesiredState desired, ClusterObservation cluster) =>
+    /// <summary>True if the release was read, and differs from the spec at most in its audit mode.</summary>
+    internal static bool DiffersOnlyInAuditMode(DesiredState desired, ClusterObservation cluster) =>
         cluster.Release is { } live
-        && (live.Owner is not null || FindChanges(desired, live).All(change => change.Path is "policyAuditMode" or "hostFirewall.enabled"));
+        && (live.Owner is not null || FindChanges(desired, live).All(change => change.Path == "policyAuditMode"));
 
     /// <summary>True if the change of values turns audit mode off, so that network policies start to drop packets.</summary>
     internal static bool EndsAudit(JsonObject before, JsonObject after) => IsAudit(before) && !IsAudit(after);

@@ -37,6 +37,9 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
     /// <summary>The rule that admits only the control planes.</summary>
     public const string ForControlPlanes = "slipway-etcd";
 
+    /// <summary>A rule that admits the operators, in every mode.</summary>
+    public const string ForKubelet = "slipway-kubelet";
+
     private const string Tcp = "tcp";
     private const string Udp = "udp";
 
@@ -110,7 +113,7 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
             yield return new(ForControlPlanes, Tcp, [InternalPorts.Etcd], NodeGroup.ControlPlanes, []);
         }
 
-        yield return new("slipway-kubelet", Tcp, [InternalPorts.Kubelet], NodeGroup.All, [.. _operators, .. _pods]);
+        yield return new(ForKubelet, Tcp, [InternalPorts.Kubelet], NodeGroup.All, [.. _operators, .. _pods]);
         yield return new(ForNodes, Tcp, [InternalPorts.Health, InternalPorts.Hubble, InternalPorts.Metrics], NodeGroup.All, _pods);
         yield return new("slipway-cilium-tunnel", Udp, [.. tunnels.Select(port => new PortRange(port, port))], NodeGroup.All, []);
         if (hasRpc)

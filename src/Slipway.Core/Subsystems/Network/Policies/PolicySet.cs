@@ -98,7 +98,9 @@ public static class PolicySet
             && spec.Nodes.Select(TalosFirewall.Ipv6Risk).FirstOrDefault(risk => risk is not null) is { } risk
         )
         {
-            findings.Add(Finding(Severity.Warning, file, "policies.hostFirewall", risk, "IPv4 addresses alone, or hostFirewall: false"));
+            findings.Add(
+                Finding(Severity.Warning, file, "policies.hostFirewall", risk, "IPv4 addresses alone, or no policies.hostFirewall")
+            );
         }
 
         // Do not warn about the default gossip port range in audit mode: no packets are dropped, and the user did not choose the range.

@@ -215,24 +215,6 @@ public sealed class PolicySetTests
         Assert.Contains("""{"matchPattern":"*"}""", Spec(Clusters.Usual, "slipway-jupiter").ToJsonString(), StringComparison.Ordinal);
 
     [Fact]
-    public void A_cluster_without_validators_is_told_once_it_enforces_policies_with_the_name_of_its_own_profile()
-    {
-        var spec = Clusters.Usual with
-        {
-            Nodes = [Clusters.Usual.Nodes[0]],
-            Profiles = new Dictionary<string, ProfileSpec>
-            {
-                ["validator-64"] = new() { Name = "validator-64", Client = ValidatorClient.Agave },
-            },
-        };
-
-        Assert.DoesNotContain(Check(audit: true), finding => finding.Path == "policies");
-        Assert.Contains(Check(audit: false), finding => $"{finding}".Contains("`profile: validator-64`", StringComparison.Ordinal));
-
-        IReadOnlyList<Diagnostic> Check(bool audit) => PolicySet.Check(spec.WithPolicies(policies => policies with { Audit = audit }), "c");
-    }
-
-    [Fact]
     public void Policies_that_are_off_are_none() =>
         Assert.Empty(PolicySet.For(Clusters.Usual.WithPolicies(policies => policies with { Enabled = false })));
 

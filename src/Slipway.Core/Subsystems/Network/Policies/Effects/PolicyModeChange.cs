@@ -27,16 +27,21 @@ internal sealed class PolicyModeChange(
     {
         if (EndsAudit)
         {
-            await policies.PrepareAsync(cancellationToken);
-            // Wait for the agents to load the new policies, or the trial could pass with the previous policies.
-            var poller = new ConditionPoller(log, clock.Time, clock.Options);
-            await poller.WaitAsync(PhaseIds.Cilium, [.. agents.CreateLoaded()], clock.Options.PolicyTimeout, cancellationToken);
+            await ApplyPoliciesAsync(cancellationToken);
             await trial.RunAsync(cancellationToken);
         }
         else if (latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(desired.CiliumValues, live.Values))
         {
             await policies.StopEnforcingAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Applies pending policies and waits for the agents to load them, or a trial could pass with the previous policies.</summary>
+    public async Task ApplyPoliciesAsync(CancellationToken cancellationToken)
+    {
+        await policies.PrepareAsync(cancellationToken);
+        var poller = new ConditionPoller(log, clock.Time, clock.Options);
+        await poller.WaitAsync(PhaseIds.Cilium, [.. agents.CreateLoaded()], clock.Options.PolicyTimeout, cancellationToken);
     }
 
     /// <summary>

@@ -48,7 +48,8 @@ public sealed class VirtualIpTests
     [InlineData("v1.14.0", "{apiVersion: v1alpha1, kind: HCloudVIPConfig, name: 10.0.0.10, link: eth0, apiToken: none}")]
     public void The_key_changes_nothing_beside_a_patch_for_the_same_address(string talos, string patch)
     {
-        var spec = Read(Spec(talos, "{name: eth0}"));
+        // The firewall learns a patch's address from the final networks, which a single rendering lacks.
+        var spec = Read(Spec(talos, "{name: eth0}")) with { Policies = new() { HostFirewall = false } };
         var without = spec with { Network = spec.Network with { VirtualIp = null } };
 
         Assert.Equal(Render(without, spec.Nodes[0], patch), Render(spec, spec.Nodes[0], patch));
