@@ -23,7 +23,7 @@ internal static class RehearsalClusterYaml
             network:
               podCIDRs: [{{PodRange(nodes.Count)}}]
               serviceCIDRs: [10.96.0.0/12]
-              operatorCIDRs: [127.0.0.0/8]
+              operatorCIDRs: [{{(options.Site is { } site ? $"{site.OperatorAddress}/32" : "127.0.0.0/8")}}]
               mtu: 9000{{virtualIp}}
             secrets: secrets.yaml
             cilium:

@@ -44,7 +44,8 @@ public sealed class RehearsalHost : IAsyncDisposable
             new IPEndPoint(block.VirtualAddress, 6443),
             Enumerable.Range(0, options.ControlPlanes + options.Workers + options.Leased.Length).Select(block.Node),
             _ledger,
-            store => CreateAgents(store, options.Time, identities)
+            store => CreateAgents(store, options.Time, identities),
+            AdmitsToKubernetes
         );
         Endpoint = options.Site?.Endpoint ?? new Uri($"https://{block.VirtualAddress}:6443");
         _faults = new FaultsState(options.Faults);
@@ -92,6 +93,9 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// this clock. Otherwise virtual time could jump past the timeout before a client has checked the config.
     /// </summary>
     internal void ServeClientsOn(TimeProvider clock) => _simulation.ClientsClock = clock;
+
+    /// <summary>Makes the nodes see every new client connection as coming from this address.</summary>
+    internal void PutClientsBehindNat(IPAddress address) => _simulation.NatAddress = address;
 
     public VirtualClock Time => _options.Time;
 
@@ -175,6 +179,9 @@ public sealed class RehearsalHost : IAsyncDisposable
             .OrderBy(machine => machine is { IsOff: true } or { Active: null, Disk.Config: null })
             .ThenBy(machine => machine.Info.Name != node)
             .FirstOrDefault();
+
+    private bool AdmitsToKubernetes(string server, IPAddress client) =>
+        Machines.FirstOrDefault(machine => machine.Info.Name == server)?.Admits(_simulation.NatAddress ?? client, Endpoint.Port) != false;
 
     private int CountBoots(string machine) => _ledger.Entries.Count(entry => entry.Kind == LedgerKind.Booted && entry.Node == machine);
 

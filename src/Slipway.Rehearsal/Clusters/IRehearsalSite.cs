@@ -13,6 +13,9 @@ internal interface IRehearsalSite : IRehearsedKubernetes
     /// <summary>The address at which the Kubernetes API will listen.</summary>
     Uri Endpoint { get; }
 
+    /// <summary>The source address of this computer's connections to the machines.</summary>
+    IPAddress OperatorAddress { get; }
+
     /// <param name="machine">The machine's index; control planes come first.</param>
     IPAddress AddressOf(int machine);
 

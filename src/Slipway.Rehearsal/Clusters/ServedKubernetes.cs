@@ -22,18 +22,20 @@ namespace Slipway.Rehearsal.Clusters;
 /// The cluster's API endpoint. It responds only if it is a virtual IP that a node holds, or after <see cref="StartLoadBalancer"/>.
 /// </param>
 /// <param name="machines">The addresses of all machines. One certificate covers every control plane, including those added later.</param>
+/// <param name="admits">See <see cref="ApiSockets.Admits"/>.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,
     ReleaseVersion version,
     IPEndPoint endpoint,
     IEnumerable<IPAddress> machines,
     LedgerState ledger,
-    Func<KubernetesStore, IContainers> containers
+    Func<KubernetesStore, IContainers> containers,
+    Func<string, IPAddress, bool> admits
 ) : IRehearsedKubernetes, IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly KubernetesStore _store = new();
-    private readonly ApiSockets _sockets = new();
+    private readonly ApiSockets _sockets = new() { Admits = admits };
     private Task _orders = Task.CompletedTask;
     private KubernetesApi? _api;
     private byte[] _newborn = [];

@@ -20,6 +20,7 @@ internal sealed class RehearsalSpecWriter(SpecInput own, string folder)
         var root = (YamlMappingNode)Copy(MergeKeys.Resolve(own.File, read, []), []);
         Set(root, "endpoint", placed.Endpoint.GetLeftPart(UriPartial.Authority));
         Set(root, "secrets", Rebase(placed.SecretsFile));
+        Section(root, "network").Children["operatorCIDRs"] = YamlBuilder.List(placed.Network.OperatorCidrs.Select(YamlBuilder.Text));
         Section(root, "cilium").Children["chart"] = placed.Cilium.Chart switch
         {
             { Kind: ChartSourceKind.Folder } chart => YamlBuilder.Map(("folder", YamlBuilder.Text(Rebase(chart.Location)))),

@@ -85,6 +85,7 @@ internal static class ConfigRules
         KernelArguments,
         OldAndNewTogether,
         PortRanges,
+        OverlappingPorts,
         KubernetesImages,
     ];
 
@@ -257,6 +258,13 @@ internal static class ConfigRules
             .Where(port => !(port.Style is ScalarStyle.Plain && IsPort(port.Value)))
             .Where(port => !(port.Value?.Split('-', 2) is [var low, var high] && IsPort(low) && IsPort(high)))
             .Select(port => $"error decoding NetworkRuleConfig: invalid port range: \"{port.Value}\"");
+
+    private static IEnumerable<string> OverlappingPorts(ConfigRuleContext context) =>
+        from rule in context.Config.DocumentsOf("NetworkRuleConfig")
+        let ranges = NodeFirewall.ReadPorts(rule).Order().ToList()
+        from pair in ranges.Zip(ranges.Skip(1), (lower, upper) => (Lower: lower, Upper: upper))
+        where pair.Upper.First <= pair.Lower.Last
+        select $"invalid port range: {pair.Upper.First}-{pair.Upper.Last}, overlaps with {pair.Lower.First}-{pair.Lower.Last}";
 
     private static bool IsPort(string? text) => ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 

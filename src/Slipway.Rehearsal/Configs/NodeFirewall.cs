@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Runtime.CompilerServices;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
@@ -10,36 +11,69 @@ namespace Slipway.Rehearsal.Configs;
 /// </summary>
 internal static class NodeFirewall
 {
-    /// <summary>False if the port is blocked for every source.</summary>
-    public static bool IsOpen(NodeConfig config, int port) =>
-        !Blocks(config) || Rules(config, port).Any(rule => rule is YamlSequenceNode { Children.Count: > 0 });
+    /// <summary>Caches the parsed rules, because every API call is checked against them.</summary>
+    private static readonly ConditionalWeakTable<NodeConfig, Rule[]> s_rules = [];
 
-    public static bool Admits(NodeConfig config, IPAddress source, int port)
-    {
-        var rules = Rules(config, port).ToList();
-        // When the default action is accept, a rule blocks its ports for all sources that it does not list.
-        return Blocks(config) ? rules.Exists(Matches) : rules.TrueForAll(Matches);
+    /// <summary>False if the TCP port is blocked for every source.</summary>
+    public static bool IsOpen(NodeConfig config, int port) => Evaluate(config, "tcp", port, rule => rule.Subnets.Length > 0);
 
-        bool Matches(YamlNode? rule) =>
-            (rule as YamlSequenceNode ?? []).Any(from =>
-                Contains(from.TextAt("subnet"), source) && !Contains(from.TextAt("except"), source)
-            );
-    }
+    public static bool Admits(NodeConfig config, IPAddress source, int port, string protocol = "tcp") =>
+        Evaluate(config, protocol, port, rule => Contains(rule.Subnets, source) && !Contains(rule.Except, source));
 
     public static bool Blocks(NodeConfig config) => config.Document("NetworkDefaultActionConfig").TextAt("ingress") == "block";
 
-    /// <summary>Returns the ingress source list of each rule that covers this TCP port.</summary>
-    private static IEnumerable<YamlNode?> Rules(NodeConfig config, int port) =>
-        config
-            .DocumentsOf("NetworkRuleConfig")
-            .Where(rule => rule.TextAt("portSelector", "protocol") == "tcp")
-            .Where(rule =>
-                rule.TextsAt("portSelector", "ports")
-                    .Select(ports => ports.Split('-').Select(end => int.Parse(end, CultureInfo.InvariantCulture)).ToList())
-                    .Any(ends => ends[0] <= port && port <= ends[^1])
-            )
-            .Select(rule => rule.At("ingress"));
+    /// <summary>True if Talos creates its nftables chains for this config.</summary>
+    public static bool IsOn(NodeConfig config) => Blocks(config) || config.DocumentsOf("NetworkRuleConfig").Any();
 
-    private static bool Contains(string? subnet, IPAddress address) =>
-        IPNetwork.TryParse(subnet, out var network) && network.Contains(address);
+    /// <summary>Lists the port ranges of a NetworkRuleConfig, and skips malformed entries.</summary>
+    public static IEnumerable<(int First, int Last)> ReadPorts(YamlNode rule)
+    {
+        foreach (var ends in rule.TextsAt("portSelector", "ports").Select(ports => ports.Split('-', 2)))
+        {
+            if (
+                ushort.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
+                && ushort.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last)
+            )
+            {
+                yield return (first, last);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Under the default action block, a rule accepts the sources that it lists, so rules add up. Otherwise, a rule drops all other
+    /// sources, so rules intersect.
+    /// </summary>
+    private static bool Evaluate(NodeConfig config, string protocol, int port, Func<Rule, bool> listsSource)
+    {
+        var rules = s_rules
+            .GetValue(config, _ => [.. config.DocumentsOf("NetworkRuleConfig").Select(ReadRule)])
+            .Where(rule => rule.Protocol == protocol && rule.Ports.Any(range => range.First <= port && port <= range.Last));
+        return Blocks(config) ? rules.Any(listsSource) : rules.All(listsSource);
+    }
+
+    private static Rule ReadRule(YamlNode rule) =>
+        new(
+            rule.TextAt("portSelector", "protocol"),
+            [.. ReadPorts(rule)],
+            [.. ReadSources(rule, "subnet")],
+            [.. ReadSources(rule, "except")]
+        );
+
+    private static IEnumerable<IPNetwork> ReadSources(YamlNode rule, string key)
+    {
+        foreach (var source in rule.ItemsAt("ingress"))
+        {
+            if (IPNetwork.TryParse(source.TextAt(key), out var network))
+            {
+                yield return network;
+            }
+        }
+    }
+
+    private static bool Contains(IPNetwork[] networks, IPAddress address) =>
+        networks.Any(network => network.BaseAddress.AddressFamily == address.AddressFamily && network.Contains(address));
+
+    /// <param name="Except">Applies to all subnets of the rule, and not only to the subnet next to which it is written.</param>
+    private sealed record Rule(string? Protocol, (int First, int Last)[] Ports, IPNetwork[] Subnets, IPNetwork[] Except);
 }

@@ -19,7 +19,7 @@ internal sealed partial class RehearsedNode
     public EtcdState? LearnsFrom => WaitsForEtcd && Cluster?.Etcd is { } etcd && etcd.Learner?.Node == this ? etcd : null;
 
     /// <summary>Whether the other node's firewall accepts connections from this node.</summary>
-    public bool Reaches(RehearsedNode other, int port) => other.Active is not { } config || NodeFirewall.Admits(config, Info.Address, port);
+    public bool Reaches(RehearsedNode other, int port) => other.Admits(Info.Address, port);
 
     /// <summary>
     /// Handles Bootstrap, checking the preconditions in Talos' order (v1alpha1_server.go). The request is kept only in memory, so it is

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Slipway.Core.Installers;
 using Slipway.Core.Policies;
 using Slipway.MachineConfig.Versions;
@@ -28,6 +29,9 @@ internal sealed class SimulationState(
     private readonly ConcurrentDictionary<string, Schematic> _schematics = [];
 
     public Lock Gate { get; } = new();
+
+    /// <summary>The source address that the nodes see for every client, as behind NAT; null for the client's own address.</summary>
+    public IPAddress? NatAddress { get; set; }
 
     /// <summary>The real agent processes of the packet filter; null if their output is simulated.</summary>
     public NodeAgents? Agents { get; init; }

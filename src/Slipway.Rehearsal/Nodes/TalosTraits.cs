@@ -20,6 +20,9 @@ internal sealed class TalosTraits(ReleaseVersion version)
     /// </summary>
     public bool AppliesWithoutReboot { get; } = version.IsAtLeast(1, 14);
 
+    /// <summary>From 1.14, firewall rules without a default action do not apply to established connections.</summary>
+    public bool KeepsEstablishedConnections { get; } = version.IsAtLeast(1, 14);
+
     /// <summary>From 1.14, udev assembles the RAID arrays that it finds, and MDService can remove them.</summary>
     public bool AssemblesArrays { get; } = version.IsAtLeast(1, 14);
 

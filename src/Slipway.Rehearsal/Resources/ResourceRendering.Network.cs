@@ -13,16 +13,17 @@ internal static partial class ResourceRendering
 
     private static IEnumerable<ResourceBody> Chains(RehearsedNode node)
     {
-        if (
-            node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is not { } ingress
-            || node.Has(Misconfiguration.NoFirewall)
-        )
+        if (node.Active is not { } config || !NodeFirewall.IsOn(config) || node.Has(Misconfiguration.NoFirewall))
         {
             return [];
         }
 
-        var policy = ingress == "block" ? "drop" : "accept";
-        return [new("ingress", $"type: filter\nhook: input\npriority: -140\npolicy: {policy}\nrules: []\n")];
+        var policy = NodeFirewall.Blocks(config) ? "drop" : "accept";
+        return
+        [
+            new("ingress", $"type: filter\nhook: input\npriority: -140\npolicy: {policy}\nrules: []\n"),
+            new("prerouting", "type: filter\nhook: prerouting\npriority: -110\npolicy: accept\nrules: []\n"),
+        ];
     }
 
     private static IEnumerable<ResourceBody> Links(RehearsedNode node)

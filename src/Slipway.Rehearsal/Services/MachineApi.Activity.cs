@@ -119,11 +119,15 @@ internal sealed partial class MachineApi
         return Task.FromResult(new StatsResponse { Messages = { new ContainerStats { Stats = { list } } } });
     }
 
-    /// <summary>Lists only listening sockets. Go listens on IPv4 and IPv6 with a single IPv6 socket.</summary>
+    /// <summary>
+    /// Lists the listening sockets and the clients of the Talos API. Go listens on IPv4 and IPv6 with a single IPv6 socket, so IPv4 clients
+    /// are in the tcp6 table too.
+    /// </summary>
     public override Task<NetstatResponse> Netstat(NetstatRequest request, ServerCallContext context)
     {
-        var list = Activity(context)
-            .Processes.Where(_ => request is { Filter: not NetstatRequest.Types.Filter.Connected, L4Proto.Tcp6: true })
+        var node = NodeCall.Create(context).Node;
+        var listening = Activity(context)
+            .Processes.Where(_ => request.Filter != NetstatRequest.Types.Filter.Connected)
             .SelectMany(process =>
                 process.Ports.Select(port => new ConnectRecord
                 {
@@ -135,6 +139,19 @@ internal sealed partial class MachineApi
                     Process = new ConnectRecord.Types.Process { Pid = (uint)process.Pid, Name = process.Name },
                 })
             );
+        var connected = node
+            .Clients.Keys.Where(_ => request.Filter != NetstatRequest.Types.Filter.Listening)
+            .Select(client => new ConnectRecord
+            {
+                L4Proto = "tcp6",
+                Localip = $"{node.Info.Address}",
+                Localport = LoopbackBlock.TalosPort,
+                Remoteip = $"{client.Address}",
+                Remoteport = (uint)client.Port,
+                State = ConnectRecord.Types.State.Established,
+                Process = new ConnectRecord.Types.Process(),
+            });
+        var list = request is { L4Proto.Tcp6: true, Netns.Hostnetwork: true } ? listening.Concat(connected) : [];
         return Task.FromResult(new NetstatResponse { Messages = { new Netstat { Connectrecord = { list } } } });
     }
 

@@ -83,9 +83,15 @@ internal static class CallRouting
             var failure = isStranger
                 ? "authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority"
                 : $"Error while dialing: dial tcp {name}:50000: connect: no route to host";
-            return self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == NodeApiMode.Cluster)
-                ?? throw new SimulatedRpcException(RefusalCode.Unavailable, $"connection error: desc = \"transport: {failure}\"");
+            var target = self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == NodeApiMode.Cluster)
+                ?? throw Unavailable(failure);
+            return self.Reaches(target, LoopbackBlock.TalosPort)
+                ? target
+                : throw Unavailable($"Error while dialing: dial tcp {name}:50000: i/o timeout");
         }
+
+        static SimulatedRpcException Unavailable(string failure) =>
+            new(RefusalCode.Unavailable, $"connection error: desc = \"transport: {failure}\"");
     }
 
     /// <summary>Returns a header's values. HTTP may have joined repeated headers with commas.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Slipway.Rehearsal.Nodes;
 
@@ -8,6 +9,7 @@ namespace Slipway.Rehearsal.Serving;
 /// </summary>
 internal sealed class NodeConnection(
     RehearsedNode node,
+    IPAddress client,
     int generation,
     NodeApiMode api,
     IReadOnlyList<string> roles,
@@ -18,8 +20,8 @@ internal sealed class NodeConnection(
 {
     public RehearsedNode Node => node;
 
-    /// <summary>True when the node went down or restarted its API since the connection was made.</summary>
-    public bool IsStale => node.ApiGeneration != generation;
+    /// <summary>True when the node went down or restarted its API since the connection was made, or now drops its packets.</summary>
+    public bool IsStale => node.ApiGeneration != generation || !node.KeepsConnection(client, LoopbackBlock.TalosPort);
 
     /// <summary>The API that was active when the connection was made; a connection serves no other.</summary>
     public NodeApiMode Api => api;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -32,7 +33,11 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 
     public async Task HandleAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        if (certificates.Now() is not var (options, generation, api))
+        var remote = (IPEndPoint)connection.RemoteEndPoint!;
+        var client = new IPEndPoint(node.Simulation.NatAddress ?? remote.Address, remote.Port);
+
+        // Talos drops the packets instead. A reset spares the client a timeout in real time.
+        if (!node.Admits(client.Address, LoopbackBlock.TalosPort) || certificates.Now() is not var (options, generation, api))
         {
             connection.Abort();
             return;
@@ -40,6 +45,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 
         var socket = new SocketStream(connection);
         _open[socket] = true;
+        node.Clients[client] = true;
         var transport = connection.Transport;
         try
         {
@@ -59,7 +65,9 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
                 }
 
                 var answers = new ResponseTrackingStream(stream);
-                connection.Features.Set(new NodeConnection(node, generation, api, stream.PeerRoles, connection, socket, answers));
+                connection.Features.Set(
+                    new NodeConnection(node, client.Address, generation, api, stream.PeerRoles, connection, socket, answers)
+                );
                 connection.Transport = new TlsPipe(answers);
                 await next(connection);
                 await connection.Transport.Input.CompleteAsync();
@@ -73,6 +81,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
         finally
         {
             _open.TryRemove(socket, out _);
+            node.Clients.TryRemove(client, out _);
             connection.Transport = transport;
         }
     }

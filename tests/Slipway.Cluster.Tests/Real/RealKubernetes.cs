@@ -73,6 +73,8 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
     /// <summary>Fails, with the program's last lines, when a part of the cluster ends.</summary>
     public Task Running { get; }
 
+    public IPAddress OperatorAddress => s_router;
+
     public IPAddress AddressOf(int machine) => new([10, 77, 0, (byte)(11 + machine)]);
 
     public NodeHost HostAt(IPAddress address) => _hosts.Single(host => host.Address.Equals(address));

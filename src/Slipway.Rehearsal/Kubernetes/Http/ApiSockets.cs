@@ -17,6 +17,9 @@ internal sealed class ApiSockets : IConnectionListenerFactory, IConnectionListen
 
     public EndPoint EndPoint { get; private set; } = new IPEndPoint(IPAddress.Loopback, 0);
 
+    /// <summary>Returns false if the firewall of the named server drops a new connection from the address.</summary>
+    public Func<string, IPAddress, bool> Admits { get; init; } = (_, _) => true;
+
     /// <summary>Listens at these addresses and no others. Cuts the connections of an address whose server changes.</summary>
     /// <param name="servers">The name of the server behind each address; null accepts connections and cuts them at once.</param>
     /// <exception cref="SocketException">An address is in use.</exception>
@@ -88,7 +91,7 @@ internal sealed class ApiSockets : IConnectionListenerFactory, IConnectionListen
     {
         lock (_gate)
         {
-            if (address.Server is null)
+            if (address.Server is null || !Admits(address.Server, ((IPEndPoint)client.RemoteEndPoint!).Address))
             {
                 client.Dispose();
                 return;

@@ -1,3 +1,4 @@
+using System.Net;
 using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 using Slipway.Rehearsal.Configs;
@@ -48,6 +49,47 @@ public sealed class NetworkReachTests
 
         Assert.Equal(cutOff, IsCutOff("v1.13.9", "", $"---\n{block}\n---\n{rule}\n"));
     }
+
+    [Theory]
+    // Without a default action, rules for one port intersect. Under block, they add up.
+    [InlineData(false, "10.1.0.1", 80, "tcp", true)]
+    [InlineData(false, "10.2.0.1", 80, "tcp", false)]
+    [InlineData(true, "10.2.0.1", 80, "tcp", true)]
+    [InlineData(false, "192.0.2.1", 81, "tcp", true)]
+    [InlineData(true, "192.0.2.1", 81, "tcp", false)]
+    // A rule without an IPv6 source drops all IPv6 packets.
+    [InlineData(false, "2001:db8::1", 80, "tcp", false)]
+    [InlineData(false, "192.0.2.1", 80, "udp", true)]
+    [InlineData(false, "192.0.2.1", 53, "udp", false)]
+    [InlineData(true, "10.2.0.1", 53, "udp", true)]
+    // An exception also applies to the rule's other subnets.
+    [InlineData(false, "10.9.0.1", 53, "udp", false)]
+    [InlineData(true, "10.9.0.1", 53, "udp", false)]
+    public void The_default_action_decides_what_a_rule_means(bool blocks, string source, int port, string protocol, bool admits)
+    {
+        var text =
+            "version: v1alpha1\n"
+            + (blocks ? "---\n{apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}\n" : "")
+            + Rule("wide", "[80], protocol: tcp", "{subnet: 10.0.0.0/8}")
+            + Rule("narrow", "[79-80], protocol: tcp", "{subnet: 10.1.0.0/16}")
+            + Rule("dns", "[53], protocol: udp", "{subnet: 10.0.0.0/8, except: 10.9.0.0/16}, {subnet: 10.9.0.0/24}");
+        var config = NodeConfig.Parse(text, YamlText.Load("config", text, []));
+
+        Assert.Equal(admits, NodeFirewall.Admits(config, IPAddress.Parse(source), port, protocol));
+    }
+
+    [Fact]
+    public void Overlapping_ports_in_one_rule_are_refused()
+    {
+        var text = "version: v1alpha1\n" + Rule("a", "[9000, 8000-9000], protocol: tcp", "{subnet: 10.0.0.0/8}");
+
+        var reading = ConfigReader.Read(text, ReleaseVersion.Parse("v1.13.9"), NodeHardware.Create(0), installed: true);
+
+        Assert.Contains("invalid port range: 9000-9000, overlaps with 8000-9000", reading.Errors);
+    }
+
+    private static string Rule(string name, string ports, string sources) =>
+        $"---\n{{apiVersion: v1alpha1, kind: NetworkRuleConfig, name: {name}, portSelector: {{ports: {ports}}}, ingress: [{sources}]}}\n";
 
     private static bool IsCutOff(string talos, string machine, string documents)
     {

@@ -10,7 +10,6 @@ internal static class NetworkChecks
     private const string CiliumLink = "cilium_host";
     private const int MinMbit = 1_000;
     private const int ValidatorMbit = 10_000;
-    private const string Drop = "drop";
 
     /// <summary>
     /// The name of the nftables chain of Talos' firewall (Talos: IngressChainName in
@@ -51,10 +50,8 @@ internal static class NetworkChecks
     ];
 
     public static Check Firewall { get; } =
-        new(
-            "network.firewall",
-            "until Cilium's host policies are active, only this firewall protects kubelet, etcd and the Talos API",
-            subject => [JudgeFirewall(subject)]
+        new("network.firewall", "this firewall closes internal ports, such as those of etcd and the kubelet, to outsiders", subject =>
+            [JudgeFirewall(subject)]
         );
 
     private static IEnumerable<Verdict> JudgeInterfaces(NodeSubject subject) =>
@@ -314,18 +311,19 @@ internal static class NetworkChecks
 
     private static string QueuesOf(LinkObservation nic) => $"/sys/class/net/{nic.Name}/queues";
 
-    /// <summary>Checks that Talos' ingress firewall drops by default, if the config enables it.</summary>
+    /// <summary>Checks that Talos' ingress firewall is loaded, with the default action of the config.</summary>
     private static Verdict JudgeFirewall(NodeSubject subject)
     {
-        if (!subject.Intent.BlocksIngress)
+        if (subject.Intent is { BlocksIngress: false, HasFirewallRules: false })
         {
             return NotApplicable("the machine config has no firewall");
         }
 
+        var policy = subject.Intent.BlocksIngress ? "drop" : "accept";
         var got = subject.Detail.Chains.GetValueOrDefault(Ingress);
         return PassIf(
-            got == Drop,
-            $"the chain {Ingress} with the policy {Drop}",
+            got == policy,
+            $"the chain {Ingress} with the policy {policy}",
             got is null ? "no such chain" : $"its policy is {got}",
             $"search for 'nftables' in '{subject.ControllerLogCommand}'"
         );

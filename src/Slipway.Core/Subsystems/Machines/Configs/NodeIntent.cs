@@ -49,6 +49,9 @@ public sealed record NodeIntent
     /// <summary>True if Talos' firewall drops all ingress that no rule allows.</summary>
     public bool BlocksIngress { get; init; }
 
+    /// <summary>True if Talos' firewall has rules, with or without a default action.</summary>
+    internal bool HasFirewallRules { get; init; }
+
     /// <summary>Extensions that the spec lists for the image, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 

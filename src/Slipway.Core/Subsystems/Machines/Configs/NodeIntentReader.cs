@@ -50,6 +50,7 @@ public static class NodeIntentReader
                 ?.Find("match")
                 .Text(),
             BlocksIngress = FindKind(documents, "NetworkDefaultActionConfig").LastOrDefault()?.Root.Find("ingress").Text() == "block",
+            HasFirewallRules = FindKind(documents, "NetworkRuleConfig").Any(),
             ExtensionServices =
             [
                 .. FindKind(documents, "ExtensionServiceConfig")
