@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Slipway.Cli.Commands;
 using Slipway.Cli.Composition;
@@ -121,7 +122,8 @@ internal static class MaintenanceSurvey
             return new SurveyedMachine(seen, [], new Dictionary<string, int>());
         }
 
-        return await ReadHardwareAsync(node, seen, cancellationToken);
+        var machine = await ReadHardwareAsync(node, seen, cancellationToken);
+        return machine with { Sources = await node.SourceAddressesAsync(cancellationToken) };
     }
 
     /// <summary>Reads the hardware facts needed to draft a spec entry. The machine may be blank or a running node.</summary>
@@ -161,6 +163,9 @@ internal static class MaintenanceSurvey
 internal sealed record SurveyedMachine(NodeObservation Seen, IReadOnlyList<CpuSet> NumaNodes, IReadOnlyDictionary<string, int> Queues)
 {
     public NodeDetail Detail { get; init; } = NodeDetail.Nothing;
+
+    /// <summary>The source addresses that the machine may see for this computer; empty when unknown.</summary>
+    public IReadOnlyList<IPAddress> Sources { get; init; } = [];
 
     public DraftNode ToDraft(string address, NodeRole role) =>
         new()

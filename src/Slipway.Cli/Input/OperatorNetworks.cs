@@ -1,58 +1,53 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using System.Net.Sockets;
 using Slipway.Core.Proxies;
-using Slipway.Core.Proxies.Effects;
 using Slipway.Core.Spec.Drafting;
+using Slipway.Talos.Connections;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Finds the source networks from which this computer reaches the machines, based on its local routing table.</summary>
+/// <summary>Finds the source networks from which this computer reaches the machines.</summary>
 internal static class OperatorNetworks
 {
-    private const int TalosPort = 50000;
-
+    /// <summary>Finds the networks from the local routing table alone.</summary>
     /// <returns>Empty if a proxy or NAT changes the source address that any machine sees.</returns>
+    public static Task<IReadOnlyList<string>> FindAsync(
+        IReadOnlyList<string> machines,
+        ProxySettings proxy,
+        CancellationToken cancellationToken
+    ) => FindAsync(machines, surveyed: [], proxy, cancellationToken);
+
+    /// <summary>Finds the networks from the addresses that the surveyed machines see, or else from the routing table.</summary>
+    /// <returns>Empty if the source address that any machine sees is unknown.</returns>
     public static async Task<IReadOnlyList<string>> FindAsync(
         IReadOnlyList<string> machines,
+        IReadOnlyList<SurveyedMachine> surveyed,
         ProxySettings proxy,
         CancellationToken cancellationToken
     )
     {
         var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(link => link.GetIPProperties().UnicastAddresses).ToList();
+
+        // Anyone can connect to a machine in maintenance mode, so only a machine's sole client is certain to be this computer.
+        var certain = surveyed.Where(machine => machine.Sources.Count == 1).Select(machine => machine.Sources[0]).ToHashSet();
         var networks = new List<string>();
         foreach (var machine in machines)
         {
-            if (
-                TcpDialer.DescribeRoute(machine, TalosPort, proxy).Length > 0
-                || await RouteAsync(machine, cancellationToken) is not var (source, target)
-                || DraftOperators.Choose(source, own.Find(entry => entry.Address.Equals(source))?.PrefixLength, target) is not { } network
-            )
+            if (await FindSourceAsync(machine) is not { } source)
             {
                 return [];
             }
 
-            networks.Add(network);
+            // The source is the address after any NAT, so it serves as the machine's address too.
+            networks.Add(DraftOperators.Choose(source, own.Find(entry => entry.Address.Equals(source))?.PrefixLength, machine: source)!);
         }
 
         return [.. networks.Distinct()];
-    }
 
-    /// <summary>
-    /// Finds the source address for a machine by connecting a UDP socket. This sends no packet; the kernel only selects the address.
-    /// </summary>
-    private static async Task<(IPAddress Source, IPAddress Target)?> RouteAsync(string machine, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var target = (await Dns.GetHostAddressesAsync(machine, cancellationToken))[0];
-            using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-            await socket.ConnectAsync(target, TalosPort, cancellationToken);
-            return (((IPEndPoint)socket.LocalEndPoint!).Address, target);
-        }
-        catch (SocketException)
-        {
-            return null;
-        }
+        async Task<IPAddress?> FindSourceAsync(string machine) =>
+            surveyed.FirstOrDefault(one => one.Seen.Name == machine)?.Sources is [_, ..] sources ? sources.FirstOrDefault(certain.Contains)
+            : await LocalRoute.FindAsync(machine, TalosTarget.DefaultPort, proxy, cancellationToken) is { HasNat: false } route
+                ? route.Source
+            : null;
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Slipway.Core.Failures;
+using Slipway.Core.Proxies;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -54,6 +55,8 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
             }
         }
     }
+
+    public ProxySettings Proxy => channels.Proxy;
 
     public static TalosTarget ToTarget(NodeSpec node) =>
         new()

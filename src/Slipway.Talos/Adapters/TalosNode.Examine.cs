@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
@@ -29,6 +30,25 @@ internal sealed partial class TalosNode
         }
 
         return disks;
+    }
+
+    public async Task<IReadOnlyList<IPAddress>> SourceAddressesAsync(CancellationToken cancellationToken)
+    {
+        var route = await LocalRoute.FindAsync(connections.Lease ?? Spec.Address, Spec.Port, connections.Proxy, cancellationToken);
+        var clients = await QueryAsync(
+            connections.LastWasMaintenance,
+            connection => OrNull(async () => await new SystemApi(connection).ClientsAsync(cancellationToken)),
+            cancellationToken
+        );
+        if (clients is [_, ..])
+        {
+            return route is not null && clients.Contains(route.Source) ? [route.Source] : clients;
+        }
+
+        // Another port, or an address of this computer, is the near end of a port forward, which hides the source address like NAT.
+        return route is { HasNat: false } && Spec.Port == TalosTarget.DefaultPort && !route.Source.Equals(route.Target)
+            ? [route.Source]
+            : [];
     }
 
     public Task<NodeDetail> DetailAsync(CancellationToken cancellationToken) =>

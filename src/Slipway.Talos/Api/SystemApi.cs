@@ -1,3 +1,4 @@
+using System.Net;
 using Google.Protobuf.WellKnownTypes;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig.Versions;
@@ -24,6 +25,30 @@ public sealed class SystemApi(TalosConnection connection)
                 Node = connection.Target.Name,
                 Expected = "a version such as v1.13.9",
             };
+    }
+
+    /// <summary>Lists the addresses of the clients that are connected to the Talos API, except the node itself.</summary>
+    /// <exception cref="SlipwayException">MaintenanceMode: Talos 1.12 and older do not serve this call in maintenance mode.</exception>
+    internal async Task<IReadOnlyList<IPAddress>> ClientsAsync(CancellationToken cancellationToken)
+    {
+        var request = new Wire.Machine.NetstatRequest
+        {
+            Filter = Wire.Machine.NetstatRequest.Types.Filter.Connected,
+            L4Proto = new() { Tcp = true, Tcp6 = true },
+            Netns = new() { Hostnetwork = true },
+        };
+        var sockets = (await _machine.NetstatAsync(request, cancellationToken: cancellationToken)).Messages.Only(connection, "Netstat");
+        return
+        [
+            .. sockets
+                .Connectrecord.Where(socket =>
+                    socket is { Localport: TalosTarget.DefaultPort, State: Wire.Machine.ConnectRecord.Types.State.Established }
+                    && socket.Remoteip != socket.Localip
+                )
+                .Select(socket => IPAddress.TryParse(socket.Remoteip, out var address) ? address : null)
+                .OfType<IPAddress>()
+                .Distinct(),
+        ];
     }
 
     /// <summary>Compares the node's clock with its NTP server, which must be reachable.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Slipway.Core.ControlPlane;
@@ -239,6 +240,9 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     /// <summary>How long the reading of the clock is on its way.</summary>
     public TimeSpan ClockDelay { get; set; }
+
+    public Task<IReadOnlyList<IPAddress>> SourceAddressesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<IPAddress>>([IPAddress.Parse("192.0.2.7")]);
 
     public async Task<ClockReading?> ClockAsync(CancellationToken cancellationToken)
     {

@@ -117,7 +117,7 @@ internal sealed class InitCommand : SlipwayCommand
             Talos = talos,
             Kubernetes = kubernetes,
             Cilium = cilium,
-            OperatorCidrs = choices.OperatorCidrs ?? await OperatorNetworks.FindAsync(reachable, proxy, cancellationToken),
+            OperatorCidrs = choices.OperatorCidrs ?? await OperatorNetworks.FindAsync(reachable, machines, proxy, cancellationToken),
             Nodes = InitVersions.KeepLines(context, nodes, talos, kubernetes),
         };
         var virtualIp = DraftVirtualIp.Choose(draft);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
 
@@ -81,6 +82,13 @@ public interface ITalosNode : INodeServices
 
     /// <summary>Reads the node's clock without querying its time server. Returns null if the node does not report the time.</summary>
     Task<ClockReading?> ClockAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Returns the source addresses that the node may see for this computer: exactly one if the address is known, and otherwise those of
+    /// all clients of the Talos API. Empty if the node does not report its clients and NAT or a proxy hides the address.
+    /// </summary>
+    Task<IReadOnlyList<IPAddress>> SourceAddressesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<IPAddress>>([]);
 
     /// <summary>Returns the node's user volumes, or null if the node does not report them.</summary>
     Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>

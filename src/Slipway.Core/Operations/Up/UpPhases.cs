@@ -108,6 +108,7 @@ internal static class UpPhases
                 HarmfulChangesCheck.For(run),
                 MaintenanceCheck.For(run),
                 .. InstallChecks(run, wipes: false),
+                LockoutCheck.For(run),
                 ClockComparison.For(run),
                 PreflightCheckup.For(run),
                 ConfigDryRun.For(run),

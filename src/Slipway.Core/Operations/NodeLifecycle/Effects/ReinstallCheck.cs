@@ -1,6 +1,7 @@
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Leaving.Effects;
@@ -55,6 +56,7 @@ internal sealed class ReinstallCheck(RunContext run)
         return
         [
             .. UpPhases.InstallChecks(run, wipes: true),
+            LockoutCheck.For(run, wiped: node),
             new ClockComparison(run.Ports.Fleet, run.Wanted, run.Facts, quiet, run.Clock),
             new PreflightCheckup(run.Ports.Fleet, others.Wanted, others.Facts, quiet),
         ];
