@@ -86,12 +86,15 @@ public sealed class KubernetesChecksTests
     }
 
     [Theory]
-    [InlineData("drop", CheckOutcome.Pass)]
-    [InlineData("accept", CheckOutcome.Fail)]
-    [InlineData(null, CheckOutcome.Fail)]
-    public void The_firewall_stands_when_its_chain_drops(string? policy, CheckOutcome outcome)
+    [InlineData("NetworkDefaultActionConfig, ingress: block", "drop", CheckOutcome.Pass)]
+    [InlineData("NetworkDefaultActionConfig, ingress: block", "accept", CheckOutcome.Fail)]
+    [InlineData("NetworkDefaultActionConfig, ingress: block", null, CheckOutcome.Fail)]
+    [InlineData("NetworkRuleConfig, name: a", "accept", CheckOutcome.Pass)]
+    [InlineData("NetworkRuleConfig, name: a", "drop", CheckOutcome.Fail)]
+    [InlineData("NetworkRuleConfig, name: a", null, CheckOutcome.Fail)]
+    public void The_firewall_stands_when_its_chain_has_the_policy_of_the_config(string kind, string? policy, CheckOutcome outcome)
     {
-        var subject = Subjects.Worker().Intending("{apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}");
+        var subject = Subjects.Worker().Intending($"{{apiVersion: v1alpha1, kind: {kind}}}");
         subject = subject with
         {
             Detail = new NodeDetail
