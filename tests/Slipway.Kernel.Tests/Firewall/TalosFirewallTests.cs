@@ -42,7 +42,7 @@ public sealed class TalosFirewallTests : IDisposable
         var rules = Path.GetTempFileName();
         try
         {
-            File.WriteAllText(rules, TalosChains.Write(_spec, Config(_spec), Validator));
+            File.WriteAllText(rules, TalosChains.Write(_spec, Config(_spec, _spec.Nodes[^1]), Validator));
             _veth.Node.Run("nft", "--file", rules);
         }
         finally
@@ -174,7 +174,7 @@ public sealed class TalosFirewallTests : IDisposable
         return socket;
     }
 
-    private static string Config(ClusterSpec spec)
+    internal static string Config(ClusterSpec spec, NodeSpec node)
     {
         using var random = RandomNumberGenerator.Create();
         var secrets = SecretsFactory.Create(
@@ -187,7 +187,7 @@ public sealed class TalosFirewallTests : IDisposable
             new RenderRequest
             {
                 Spec = spec,
-                Node = spec.Nodes[^1],
+                Node = node,
                 Secrets = secrets,
                 CiliumValues = CiliumValues.For(spec),
             }
