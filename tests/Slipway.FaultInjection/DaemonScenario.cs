@@ -27,6 +27,9 @@ internal sealed partial class DaemonScenario
     /// <summary>The spec of the operator's last 'up' or 'node remove' that changed something or succeeded.</summary>
     private string? _applied;
 
+    /// <summary>The fault that adds addresses; null in most seeds. The moves do not depend on its random numbers.</summary>
+    private readonly MachineFaults? _newAddresses;
+
     private bool _canUndo;
     private int _edits;
 
@@ -36,6 +39,7 @@ internal sealed partial class DaemonScenario
         (_random, _workstation, _story) = (new Random(seed), workstation, new ScenarioLog(_site.Clock));
         _operators = new InvariantChecker(_site, _story);
         _daemons = _operators.ForDaemon();
+        _newAddresses = seed % 3 == 0 ? new(_site, _operators, _story, new Random(seed + 1)) : null;
         string[] names = _random.OneIn(4) ? ["cp1", "w2", "w3"] : ["cp1", "w2", "w3", "cp4", "cp5"];
         _spec = new EditableSpec([.. names.Select(name => Entry.For(name, _site.AddMachine("v1.13.0"), identifies: true))])
         {
@@ -68,6 +72,7 @@ internal sealed partial class DaemonScenario
         await PassAsync(2);
         _daemon.Start();
         await PassAsync(1);
+        _newAddresses?.AddAddresses();
         for (var move = 0; move < Moves && _story.Faults.Count == 0; move++)
         {
             await Draw()();

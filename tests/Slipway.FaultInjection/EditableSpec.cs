@@ -65,6 +65,7 @@ internal sealed partial record EditableSpec(ImmutableList<Entry> Nodes)
     /// <summary>True if a patch gives the API server <see cref="Config.RemovedGate"/>.</summary>
     public bool HasFeatureGate { get; init; }
 
+    /// <summary>True if Talos' firewall blocks by default on all nodes. Otherwise, it closes only the internal ports.</summary>
     public bool HasFirewall { get; init; }
 
     /// <summary>A sysctl, which changes while the node runs.</summary>

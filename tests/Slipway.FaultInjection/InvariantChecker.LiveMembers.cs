@@ -7,8 +7,14 @@ internal sealed partial class InvariantChecker
 {
     private void JudgeFirewall(Machine machine, Config config)
     {
-        if (machine.Active is not { } before || site.Serving is not { } etcd)
+        if (site.Serving is not { } etcd)
         {
+            return;
+        }
+
+        if (machine.Active is not { } before)
+        {
+            JudgeJoin(machine, config, etcd);
             return;
         }
 
@@ -19,6 +25,25 @@ internal sealed partial class InvariantChecker
             if (before.Admits(peer, port) && !config.Admits(peer, port))
             {
                 story.Fault($"{machine} closes port {port} to {peer}, which is part of the cluster and which the plan does not remove");
+                return;
+            }
+        }
+    }
+
+    /// <summary>A node that joins too early looks healthy, although the others drop its tunnel or its etcd traffic.</summary>
+    private void JudgeJoin(Machine machine, Config config, Etcd etcd)
+    {
+        // Slipway can change only the nodes that its spec lists at their addresses, and that have no staged config.
+        var peers = etcd
+            .Data.Nodes.Keys.Select(site.Behind)
+            .OfType<Machine>()
+            .Where(peer => _listed.Contains((peer.Active!.Hostname, peer.Address)) && !peer.IsLockedOut && peer.Active == peer.Saved);
+        foreach (var peer in peers)
+        {
+            var port = config.IsControlPlane && peer.Active!.IsControlPlane ? Config.EtcdPort : Config.KubeletPort;
+            if (!peer.Active!.Admits(machine, port) || !peer.Active.Admits(machine, Config.KubeletPort))
+            {
+                story.Fault($"{machine} gets its first config before the firewall of {peer} admits it");
                 return;
             }
         }

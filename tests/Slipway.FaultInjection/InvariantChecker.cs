@@ -25,6 +25,9 @@ internal sealed partial class InvariantChecker(Site site, ScenarioLog story)
 
     private Dictionary<string, Machine> _meant = [];
 
+    /// <summary>The nodes in the spec of the present command.</summary>
+    private HashSet<(string Name, string Address)> _listed = [];
+
     /// <summary>The machines that the present command has wiped, with the configs that they ran with.</summary>
     private readonly Dictionary<Machine, Config> _wiped = [];
 
@@ -48,10 +51,12 @@ internal sealed partial class InvariantChecker(Site site, ScenarioLog story)
     /// Fixes which machine the operator means by each name: the one whose disk the spec names. A name that the spec lacks means the
     /// machine that has it.
     /// </summary>
-    public void Begin(IEnumerable<Entry> nodes)
+    public void Begin(IEnumerable<Entry> entries)
     {
+        var nodes = entries.ToList();
         _actions = new(() => []);
         _wiped.Clear();
+        _listed = [.. nodes.Select(node => (node.Name, node.Address))];
         _meant = nodes.ToDictionary(node => node.Name, node => site.Owning(node.Install)!);
         foreach (var machine in site.Machines.Where(machine => machine.Runs))
         {

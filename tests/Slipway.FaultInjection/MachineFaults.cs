@@ -25,6 +25,28 @@ internal sealed class MachineFaults(Site site, InvariantChecker checker, Scenari
             (1, () => Strike(aim, "is replaced by a blank machine at its address", Replace))
         )();
 
+    /// <summary>Running machines get addresses that the spec does not list.</summary>
+    public void AddAddresses()
+    {
+        var running = site.Machines.FindAll(machine => machine.Runs);
+        if (running.Count > 0 && random.OneIn(2))
+        {
+            var machine = random.Pick(running);
+            machine.SecondAddress = $"192.0.2.{100 + machine.Number}";
+            story.Step($"{machine} gets the address {machine.SecondAddress}, and sends from it");
+        }
+        else
+        {
+            foreach (var machine in running.Where(_ => !random.OneIn(4)))
+            {
+                machine.PrivateAddress = $"10.9.0.{machine.Number}";
+                story.Step($"{machine} gets the lower address {machine.PrivateAddress} on a second NIC");
+            }
+        }
+
+        site.Settle();
+    }
+
     public void SwitchOn()
     {
         if (site.Machines.Find(machine => machine is { Power: Power.Off, IsScrapped: false }) is { } off && site.At(off.Address) is null)

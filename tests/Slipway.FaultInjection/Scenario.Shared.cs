@@ -11,7 +11,7 @@ internal sealed partial class Scenario
     private const string CorrectedUpgrade = "up: a corrected Kubernetes upgrade";
     private const string RevertedUpgrade = "a failed Kubernetes upgrade is undone";
 
-    /// <summary>True for a cluster that two operators share. It has Talos' firewall, and only such a cluster gets these moves.</summary>
+    /// <summary>True for a cluster that two operators share. Its firewalls block by default, and only it gets these moves.</summary>
     private readonly bool _isShared;
 
     private Task PlaySharedMoveAsync() =>

@@ -33,6 +33,9 @@ internal sealed partial class Scenario
     /// <summary>That move is the only one of its seed: no other is played on Talos 1.14.</summary>
     private readonly bool _triesOlderEtcd;
 
+    /// <summary>Draws the move that adds addresses, so that the other moves of a seed do not depend on it. Null in most seeds.</summary>
+    private readonly Random? _addressRandom;
+
     private EditableSpec _spec = new([]);
     private int _names;
     private bool _isEdited;
@@ -47,6 +50,7 @@ internal sealed partial class Scenario
         _identifies = !_random.OneIn(3);
         _triesHugeConfig = seed % 50 == 1;
         _triesOlderEtcd = seed % 12 == 2;
+        _addressRandom = seed % 3 == 0 ? new Random(seed + 1) : null;
         _spec = _spec with { Extras = _random.OneIn(4) ? Extras.All : Extras.None, HasFirewall = _isShared };
     }
 
@@ -118,8 +122,19 @@ internal sealed partial class Scenario
     {
         await (_triesHugeConfig ? TryHugeConfigAsync() : Task.CompletedTask);
         var moves = _random.Next(_isShared ? 2 : 0, MaxMoves + 1);
-        for (var move = 0; move < moves && _story.Faults.Count == 0; move++)
+        var gainsAddressesAt = _addressRandom?.Next(moves + 1);
+        for (var move = 0; move <= moves && _story.Faults.Count == 0; move++)
         {
+            if (move == gainsAddressesAt)
+            {
+                new MachineFaults(_site, _checker, _story, _addressRandom!).AddAddresses();
+            }
+
+            if (move == moves)
+            {
+                break;
+            }
+
             await Draw()();
             var leavesHanging = _isShared && move == moves - 1;
             _site.Machines.FindAll(machine => machine.Hangs && !leavesHanging).ForEach(ChooseFormerInBootMenu);

@@ -76,11 +76,37 @@ internal static class ClusterHealth
             return $"would boot {machine.Slots.Default}";
         }
 
-        if (spec.Nodes.Find(peer => !machine.Active.Admits(site.Owning(peer.Install)!, Config.KubeletPort)) is { } closed)
+        if (machine.KubeletAddress != machine.Address || (node.IsControlPlane && machine.EtcdAddress != machine.Address))
         {
-            return $"has its firewall closed to {closed.Name}";
+            return $"has moved its kubelet or etcd to {machine.PrivateAddress}";
         }
 
-        return machine.HasAllVolumes ? null : "lacks a volume";
+        return FindFirewallProblem(site, spec, node, machine.Active.Firewall) ?? (machine.HasAllVolumes ? null : "lacks a volume");
+    }
+
+    /// <summary>The internal ports must admit every address of each node that needs them, and no address of any other machine.</summary>
+    private static string? FindFirewallProblem(Site site, EditableSpec spec, Entry node, Firewall firewall)
+    {
+        foreach (var port in node.IsControlPlane ? [Config.KubeletPort, Config.EtcdPort] : (int[])[Config.KubeletPort])
+        {
+            var peers = spec.Nodes.Where(peer => port != Config.EtcdPort || peer.IsControlPlane);
+            var needed = peers.SelectMany(peer => site.Owning(peer.Install)!.Addresses).ToHashSet();
+            if (needed.FirstOrDefault(address => !firewall.Admits(address, port)) is { } closed)
+            {
+                return $"has port {port} closed to {closed}";
+            }
+
+            var members = site.Machines.Where(other => other.Runs && site.Behind(other.Active!.Hostname) == other);
+            var removed = site
+                .Machines.SelectMany(other => other.Addresses)
+                .Except(needed)
+                .Except(members.SelectMany(other => other.Addresses));
+            if (removed.FirstOrDefault(address => firewall.Admits(address, port)) is { } stale)
+            {
+                return $"has port {port} open to {stale}, which no node of the cluster has";
+            }
+        }
+
+        return null;
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig;
 
@@ -14,6 +15,8 @@ internal sealed partial class Config(Sensitive text)
     public const int ApiPort = 6443;
 
     public const int EtcdPort = 2379;
+
+    public const int TalosPort = 50000;
 
     public Sensitive Text { get; } = text;
 
@@ -48,20 +51,16 @@ internal sealed partial class Config(Sensitive text)
     public IReadOnlyList<(string Name, string Serial)> Volumes { get; } =
     [.. Volume().Matches(text.Reveal()).Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
 
-    /// <summary>The documents of Talos' firewall; empty for a config without one.</summary>
-    private string[] Rules =>
-        field ??= Array.FindAll(Text.Reveal().Split("\n---\n"), document =>
-            document.Contains("kind: NetworkRuleConfig", StringComparison.Ordinal)
-        );
+    public Firewall Firewall => field ??= new(Text.Reveal());
 
-    public bool HasFirewall => Rules.Length > 0;
+    /// <summary>The subnets from which the kubelet takes its address; empty if it takes the lowest address.</summary>
+    public IPNetwork[] KubeletSubnets => field ??= ReadSubnets("validSubnets");
 
-    /// <summary>True if Talos' firewall lets a machine connect to a port. Slipway writes one rule for each of these ports.</summary>
-    public bool Admits(Machine machine, int port) =>
-        !HasFirewall
-        || Rules.Any(rule =>
-            rule.Contains($"{port}", StringComparison.Ordinal) && rule.Contains($"{machine.Address}/32", StringComparison.Ordinal)
-        );
+    /// <summary>The subnets from which etcd takes its address; empty if it takes the lowest address.</summary>
+    public IPNetwork[] EtcdSubnets => field ??= ReadSubnets("advertisedSubnets");
+
+    /// <summary>True if Talos' firewall lets a machine connect to a port, from each address that the machine sends from.</summary>
+    public bool Admits(Machine machine, int port) => machine.Sources.All(source => Firewall.Admits(source, port));
 
     /// <summary>The minor version of etcd 3 on this Talos (Talos: pkg/machinery/constants, DefaultEtcdVersion).</summary>
     public int FindEtcd(string talos) =>
@@ -77,6 +76,15 @@ internal sealed partial class Config(Sensitive text)
             ? value
             : 0;
 
+    private IPNetwork[] ReadSubnets(string key) =>
+        [
+            .. SubnetList()
+                .Matches(Text.Reveal())
+                .Where(list => list.Groups[1].Value == key)
+                .SelectMany(list => list.Groups[2].Captures)
+                .Select(subnet => IPNetwork.Parse(subnet.Value)),
+        ];
+
     private static string Find(Sensitive config, string key)
     {
         var text = config.Reveal();
@@ -86,6 +94,9 @@ internal sealed partial class Config(Sensitive text)
 
     [GeneratedRegex(@"(?<=203\.0\.113\.)\d+")]
     private static partial Regex NameServer();
+
+    [GeneratedRegex("""(validSubnets|advertisedSubnets):(?:[-\s\[,"']+([\d.]+/\d+))+""")]
+    private static partial Regex SubnetList();
 
     /// <summary>From Talos 1.14 on, an expression selects it.</summary>
     [GeneratedRegex("""(?: serial: |kind: UnattendedInstallConfig\n.*?disk\.serial == \\)"?([\w-]+)""", RegexOptions.Singleline)]

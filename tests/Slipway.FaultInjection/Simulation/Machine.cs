@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -64,6 +65,24 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     public string Address { get; set; } = address;
 
+    /// <summary>The DHCP address of a second NIC, on a lower subnet than <see cref="Address"/>; null for none.</summary>
+    public string? PrivateAddress { get; set; }
+
+    /// <summary>A further address on the main link, which the kernel prefers as the source, as it does with SLAAC; null for none.</summary>
+    public string? SecondAddress { get; set; }
+
+    public IEnumerable<string> Addresses => new[] { Address, PrivateAddress, SecondAddress }.OfType<string>();
+
+    public string KubeletAddress => ChooseAddress(Active?.KubeletSubnets);
+
+    public string EtcdAddress => ChooseAddress((Active ?? Saved)?.EtcdSubnets);
+
+    /// <summary>The addresses that it sends from. It uses the private network once its kubelet or etcd has moved there.</summary>
+    public IEnumerable<string> Sources =>
+        new[] { KubeletAddress, Active?.IsControlPlane == true ? EtcdAddress : Address }
+            .Where(own => own == PrivateAddress)
+            .Append(SecondAddress ?? Address);
+
     public List<Disk> Disks { get; } =
     [
         new("/dev/nvme0n1", $"M{number}-SMALL", 500_000_000_000),
@@ -76,8 +95,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
     /// <summary>True if the machine never starts again.</summary>
     public bool IsScrapped { get; set; }
 
-    /// <summary>True if its network config cuts it off from Slipway. Its kubelet may still reach the cluster.</summary>
-    public bool IsLockedOut => int.IsOddInteger(Active?.Resolver ?? 0);
+    /// <summary>True if its network config or firewall cuts it off from Slipway. Its kubelet may still reach the cluster.</summary>
+    public bool IsLockedOut => int.IsOddInteger(Active?.Resolver ?? 0) || Active?.Firewall.Admits(Site.Operator, Config.TalosPort) == false;
 
     public Reach Reach { get; set; }
 
@@ -278,6 +297,14 @@ internal sealed class Machine(Site site, int number, string address, string imag
         select (disk, volume.Name);
 
     public override string ToString() => $"machine {Number} ({Saved?.Hostname ?? "blank"}, {Address})";
+
+    /// <summary>Talos takes the lowest address that the config allows (Talos: controllers/k8s/nodeip.go and etcd/spec.go).</summary>
+    private string ChooseAddress(IPNetwork[]? subnets) =>
+        PrivateAddress is { } lower
+        && subnets is not null
+        && (subnets is [] || subnets.Any(subnet => subnet.Contains(IPAddress.Parse(lower))))
+            ? lower
+            : Address;
 
     private void Activate(Config? config)
     {

@@ -31,6 +31,9 @@ internal sealed class Site(int seed)
     /// <summary>The address of a load balancer in front of all control planes.</summary>
     public const string LoadBalancer = "192.0.2.250";
 
+    /// <summary>The address from which Slipway connects.</summary>
+    public const string Operator = "198.51.100.7";
+
     private static readonly TimeSpan s_learnerPhase = TimeSpan.FromSeconds(38);
 
     /// <summary>Every etcd cluster that was ever started, oldest first.</summary>
@@ -203,7 +206,13 @@ internal sealed class Site(int seed)
             etcd.Data = etcd.Data with { Objects = etcd.Data.Objects.RemoveAll(other => other.Id == validator.Id).Add(validator) };
         }
 
-        node = node is null ? new(machine.Address, config.Kubelet) : node with { Address = machine.Address, Kubelet = config.Kubelet };
+        node = node is null
+            ? new(machine.KubeletAddress, config.Kubelet)
+            : node with
+            {
+                Address = machine.KubeletAddress,
+                Kubelet = config.Kubelet,
+            };
         etcd.Data = etcd.Data with { Nodes = etcd.Data.Nodes.SetItem(config.Hostname, node with { Uuid = machine.Uuid }) };
         machine.HasRegistered = true;
         if (config.IsValidator && Pair is null && !node.IsCordoned && !etcd.Data.Releases.IsEmpty && machine.HasAllVolumes)

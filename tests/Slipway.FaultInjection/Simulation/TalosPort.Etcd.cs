@@ -35,7 +35,7 @@ internal sealed partial class TalosPort
                         .Members.Select(member => new EtcdMember(
                             Hex(member),
                             member.Hostname,
-                            [$"https://{member.Machine.Address}:2380"],
+                            [$"https://{member.Machine.EtcdAddress}:2380"],
                             member.IsLearner
                         )),
                 ],

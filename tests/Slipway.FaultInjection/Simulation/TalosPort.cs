@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
@@ -115,13 +116,16 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, InvariantCheck
     public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?>(new(site.Clock.GetUtcNow(), site.Clock.GetUtcNow()));
 
+    public Task<IReadOnlyList<IPAddress>> SourceAddressesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<IPAddress>>([IPAddress.Parse(Site.Operator)]);
+
     public Task<NodeDetail> DetailAsync(CancellationToken cancellationToken) =>
         Task.FromResult(
             new NodeDetail
             {
                 KubePrism = new("127.0.0.1:7445", Healthy: site.Serving is not null),
                 Extensions = ImageFactory.FindExtensions(Answering?.Image ?? ""),
-                Chains = Answering?.Active?.HasFirewall == true ? new Dictionary<string, string> { ["ingress"] = "drop" } : [],
+                Chains = Answering?.Active?.Firewall.Policy is { } policy ? new Dictionary<string, string> { ["ingress"] = policy } : [],
             }
         );
 
@@ -219,6 +223,11 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, InvariantCheck
                 Uuid = machine.Uuid,
                 Hostname = machine.Active?.Hostname,
                 Disks = [.. machine.Disks.Select(disk => Describe(machine, disk))],
+                Links =
+                [
+                    DescribeLink(machine, 0, machine.Address, machine.SecondAddress),
+                    DescribeLink(machine, 1, machine.PrivateAddress),
+                ],
                 Boot = machine.System is null ? null : DescribeBoot(machine),
                 MachineType =
                     machine.Active is null ? null
@@ -231,6 +240,20 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, InvariantCheck
                 TimeSynced = machine.IsBlank ? null : true,
             };
     }
+
+    private static LinkObservation DescribeLink(Machine machine, int index, params string?[] addresses) =>
+        new(
+            $"eth{index}",
+            $"02:00:00:00:{index:x2}:{machine.Number:x2}",
+            1500,
+            Up: addresses[0] is not null,
+            "mlx5_core",
+            25_000,
+            [.. addresses.OfType<string>().Select(address => $"{address}/24")]
+        )
+        {
+            IsPhysical = true,
+        };
 
     private BootObservation DescribeBoot(Machine machine) =>
         new BootObservation
