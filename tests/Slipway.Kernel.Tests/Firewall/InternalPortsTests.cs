@@ -104,18 +104,20 @@ public sealed class InternalPortsTests
         yield return ("2379/tcp", isControlPlane ? [ControlPlane] : unlisted);
         yield return ("2380/tcp", isControlPlane ? [ControlPlane] : unlisted);
         yield return ("10250/tcp", [.. s_cluster, Operator]);
-        foreach (var port in (int[])[4240, 4244, 9962, 9967, 8899, 8900])
+        foreach (var port in (int[])[4240, 4244, 9962, 9967])
         {
             yield return ($"{port}/tcp", s_cluster);
         }
 
+        yield return ("8899/tcp", blocks && !isValidator ? [] : s_cluster);
+        yield return ("8900/tcp", blocks && !isValidator ? [] : s_cluster);
         yield return ("8472/udp", s_nodes);
         yield return ("50000/tcp", blocks ? members : s_anyone);
         yield return ("22/tcp", unlisted);
         yield return ("53000/udp", unlisted);
         if (isControlPlane)
         {
-            yield return ("50001/tcp", blocks ? s_nodes : s_anyone);
+            yield return ("50001/tcp", blocks ? members : s_anyone);
             yield return ("6443/tcp", blocks ? [.. s_cluster, Operator] : s_anyone);
         }
 

@@ -23,19 +23,17 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var members = new LiveMembers(desired, latest.Snapshot());
+        var changes = desired.NodesInScope.Select(node => FindChange(node, members)).OfType<Change>().ToList();
+        List<IPNetwork> own = [.. Cidrs.ParseAll([.. members.Needed.Nodes, .. PodRanges.For(desired.Spec)])];
         var sources = new ConcurrentDictionary<string, IReadOnlyList<IPAddress>>();
-        var own = new Lazy<List<IPNetwork>>(ListClusterRanges);
-        await Parallel.ForEachAsync(desired.NodesInScope, clock.Parallel(cancellationToken), async (node, token) =>
+        await Parallel.ForEachAsync(changes, clock.Parallel(cancellationToken), async (change, token) =>
         {
-            if (FindChange(node) is not var (current, wanted))
-            {
-                return;
-            }
-
+            var (node, current, wanted) = change;
             var clients = await AskAsync(node, token);
 
             // If all clients belong to the cluster, this computer is one of them, such as the daemon's pod.
-            var outsiders = clients.Where(client => !own.Value.Exists(range => range.Contains(client))).ToList();
+            var outsiders = clients.Where(client => !own.Exists(range => range.Contains(client))).ToList();
             var candidates = outsiders.Count > 0 ? outsiders : clients;
 
             // A client that the current rules do not admit arrives on an interface that Talos trusts, such as KubeSpan's.
@@ -64,31 +62,26 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
     }
 
     /// <summary>Returns the firewall before and after the run; null if the run cannot lock this computer out of the node.</summary>
-    private (FirewallChain Current, FirewallChain Wanted)? FindChange(NodeSpec node)
+    private Change? FindChange(NodeSpec node, LiveMembers members)
     {
         if (latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
         {
             return null;
         }
 
-        var config = ConfigPlanner.Wanted(desired, node, seen);
+        var config = members.Complete(node);
         var isFirstConfig = seen.Mode == NodeMode.Maintenance || node.Name == wiped?.Name;
         var running = isFirstConfig ? null : seen.ActiveConfig ?? seen.Config;
-        if (!isFirstConfig && (seen.Endpoint is not null || running is null || !ChangesFirewall(running, config)))
+        if (!isFirstConfig && (seen.Endpoint is not null || running is null || FirewallConfig.Read(running).HasSameRules(config)))
         {
             return null;
         }
 
-        var wanted = FirewallChain.Read(desired.Spec, config);
+        var wanted = FirewallChain.Read(desired.Spec, config.Text);
         return wanted.Admits("tcp", TalosApi, "0.0.0.0/0") && wanted.Admits("tcp", TalosApi, "::/0")
             ? null
-            : (running is null ? new FirewallChain(Blocks: false, []) : FirewallChain.Read(desired.Spec, running), wanted);
+            : new(node, running is null ? new FirewallChain(Blocks: false, []) : FirewallChain.Read(desired.Spec, running), wanted);
     }
-
-    private static bool ChangesFirewall(Sensitive running, Sensitive wanted) =>
-        ConfigDiff
-            .Between(running.Reveal(), wanted.Reveal())
-            .Any(change => change.DocumentKind is "NetworkDefaultActionConfig" or "NetworkRuleConfig");
 
     /// <summary>
     /// Asks for this computer's source address. A node behind an endpoint sees only that endpoint, so a control plane is asked instead.
@@ -109,15 +102,6 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
         }
     }
 
-    private List<IPNetwork> ListClusterRanges()
-    {
-        var reported = latest.Nodes.Values.SelectMany(seen => seen.Links).SelectMany(link => link.Addresses).Select(Cidrs.Single);
-        return
-        [
-            .. Cidrs.ParseAll([.. NodeAddresses.Collect(desired.Spec.Nodes), .. reported.OfType<string>(), .. PodRanges.For(desired.Spec)]),
-        ];
-    }
-
     private static bool AdmitsAny(FirewallChain firewall, IEnumerable<IPAddress> sources) =>
         sources.Any(source => firewall.Admits("tcp", TalosApi, Cidrs.Single($"{source}")!));
 
@@ -130,4 +114,6 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
             $"add {source} to network.operatorCIDRs, and make sure that neither policies.denyCIDRs nor a NetworkRuleConfig in your "
                 + "config patches blocks it"
         );
+
+    private sealed record Change(NodeSpec Node, FirewallChain Current, FirewallChain Wanted);
 }
