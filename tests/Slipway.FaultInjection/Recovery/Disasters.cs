@@ -80,6 +80,8 @@ internal sealed class Disasters(Workstation workstation, Site site, InvariantChe
         {
             checker.Excuse(machine);
             checker.WithoutUpgradeHistory.Add(machine);
+            // A new cluster has no subnet to stay on, so its nodes could rightly take the private addresses.
+            machine.PrivateAddress = null;
             machine.Reset(wholeDisk);
         }
     }

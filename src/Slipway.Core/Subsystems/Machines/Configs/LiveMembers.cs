@@ -46,7 +46,8 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
                 node,
                 seen,
                 FirewallConfig.Read(desired.Configs[node.Name]).Settings,
-                ReadLive(node)?.Settings
+                ReadLive(node)?.Settings,
+                seen.Mode == NodeMode.Maintenance ? FindPeerSettings() : null
             )
             : NodeSubnets.None;
 
@@ -103,6 +104,13 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
         var installed = LiveNetwork.WithLeases(desired.Spec.NetworkOf(node), seen, node.Address);
         return addresses.Where(own => own.IsIpv6 || installed.LinkWith(own.Address) is not null);
     }
+
+    /// <summary>Returns the settings of a running node that has subnets, preferably a control plane; null if there is none.</summary>
+    private NetworkSettings? FindPeerSettings() =>
+        desired
+            .Spec.ControlPlanes.Concat(desired.Spec.Workers)
+            .Select(node => ReadLive(node)?.Settings)
+            .FirstOrDefault(settings => settings?.KubeletSubnets.Count > 0);
 
     private FirewallConfig? ReadLive(NodeSpec node) =>
         observed.Nodes.GetValueOrDefault(node.Name) is { } seen && (seen.ActiveConfig ?? seen.Config) is { } config

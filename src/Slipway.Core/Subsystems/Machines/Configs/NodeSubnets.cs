@@ -17,22 +17,44 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
 
     /// <param name="rendered">The settings of the config that the spec renders.</param>
     /// <param name="live">The settings of the node's config; null for a blank machine.</param>
-    public static NodeSubnets Choose(ClusterSpec spec, NodeSpec node, NodeObservation seen, NetworkSettings rendered, NetworkSettings? live)
+    /// <param name="peer">For a blank machine, the settings of a running node, whose subnets the machine joins if it can.</param>
+    public static NodeSubnets Choose(
+        ClusterSpec spec,
+        NodeSpec node,
+        NodeObservation seen,
+        NetworkSettings rendered,
+        NetworkSettings? live,
+        NetworkSettings? peer
+    )
     {
         var after = LiveNetwork.WithLeases(spec.NetworkOf(node), seen, node.Address);
         var now = live is null ? after : LiveNetwork.Read(seen, NodeDetail.Nothing, live, node.Address);
         var kubelet = rendered.KubeletSubnets.Count > 0 ? [] : Keep(live?.KubeletSubnets) ?? FindKubeletSubnets();
         var choosesEtcd = rendered.EtcdSubnets.Count > 0 || !rendered.IsControlPlane;
-        var etcd = choosesEtcd ? [] : Keep(live?.EtcdSubnets) ?? [.. ListSubnets(now.EtcdAddresses.Concat(after.EtcdAddresses)).Take(1)];
+        var etcd = choosesEtcd
+            ? []
+            : Keep(live?.EtcdSubnets)
+                ??
+                [
+                    .. ListSubnets([
+                            .. Join(peer?.EtcdSubnets),
+                            .. Join(peer?.KubeletSubnets),
+                            .. now.EtcdAddresses,
+                            .. after.EtcdAddresses,
+                        ])
+                        .Take(1),
+                ];
         return new(kubelet, etcd);
 
         // The subnets of the live config stay for as long as they select an address.
         IReadOnlyList<string>? Keep(IReadOnlyList<string>? subnets) =>
             subnets is [var first, ..] && after.Filter([first]).Count > 0 ? subnets : null;
 
+        IEnumerable<IPAddress> Join(IReadOnlyList<string>? subnets) => subnets is [_, ..] ? after.Filter(subnets) : [];
+
         IReadOnlyList<string> FindKubeletSubnets()
         {
-            var used = ListSubnets(now.KubeletAddresses.Concat(after.KubeletAddresses)).ToList();
+            var used = ListSubnets([.. Join(peer?.KubeletSubnets), .. now.KubeletAddresses, .. after.KubeletAddresses]).ToList();
             var families = rendered.ServiceCidrs.Select(NetworkSettings.WholeFamily);
             return used.Count == 0
                 ? []
