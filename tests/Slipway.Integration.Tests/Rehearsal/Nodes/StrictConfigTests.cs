@@ -9,8 +9,8 @@ namespace Slipway.Integration.Tests.Rehearsal.Nodes;
 public sealed class StrictConfigTests
 {
     [Theory]
-    [InlineData("[10250, 2379-2380, \"2379-2380\"]", null)]
-    [InlineData("[10250, \"10250\"]", "invalid port range: \"10250\"")]
+    [InlineData("[10250, 2379-2380, \"2381-2383\"]", null)]
+    [InlineData("[10249, \"10250\"]", "invalid port range: \"10250\"")]
     [InlineData("[70000]", "invalid port range: \"70000\"")]
     public void A_port_of_a_network_rule_is_a_number_or_a_range(string ports, string? error)
     {
