@@ -17,10 +17,10 @@ public sealed record OpeningSpec
     public IReadOnlyList<string> From { get; init; } = [];
 
     /// <summary>The nodes that open the ports.</summary>
-    public IReadOnlyList<OpeningTarget> To { get; init; } = [OpeningTarget.Validators];
+    internal IReadOnlyList<OpeningTarget> To { get; init; } = [OpeningTarget.Validators];
 }
 
-public enum OpeningTarget
+internal enum OpeningTarget
 {
     Validators,
     Workers,

@@ -32,7 +32,7 @@ public sealed class GrowingTests
         var run = await lab.UpWithAsync("--node", "cp2");
 
         Ended(run);
-        Assert.Contains("let cp2 in through Talos' firewall", run.Out + run.Error, StringComparison.Ordinal);
+        Assert.Matches(@"let cp2 \([0-9.]+\) in through Talos' firewall", run.Out + run.Error);
         Ended(await lab.UpWithAsync("--node", "cp3"));
         Assert.Equal(2, lab.Count(LedgerKind.EtcdJoined));
         // Policies wait for a run for the whole cluster.

@@ -52,6 +52,12 @@ public sealed class EarlierChecksumTests
         var config = desired.Configs["w1"].Reveal();
         var images = config.Split('\n').Where(line => line.Contains("installer", StringComparison.Ordinal));
         var settings = config.Split("---\n").Where(document => document.Contains("xdp.json", StringComparison.Ordinal));
-        return desired with { Configs = new Dictionary<string, Sensitive> { ["w1"] = new(string.Join('\n', images.Concat(settings))) } };
+        // That release had no policy for Hubble.
+        var policies = desired.Policies.Where(policy => policy.Id.Name != "slipway-hubble");
+        return desired with
+        {
+            Policies = [.. policies],
+            Configs = new Dictionary<string, Sensitive> { ["w1"] = new(string.Join('\n', images.Concat(settings))) },
+        };
     }
 }

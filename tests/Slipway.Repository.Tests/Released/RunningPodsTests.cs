@@ -41,7 +41,7 @@ public sealed class RunningPodsTests
         var restarted = updated with { PodObject = Template(updated) };
 
         var changes = ValidatorSettings.Compare(Template(released), Template(updated)).Select(change => change.Path);
-        Assert.Equal(format >= 6 ? [] : ["pod"], changes);
+        Assert.Equal(["arguments.--rpc-bind-address", .. format >= 6 ? [] : (string[])["pod"]], changes);
         Assert.All([updated, Update(updated, Spec), Update(restarted, Spec)], member =>
         {
             Assert.False(IsDue(member));

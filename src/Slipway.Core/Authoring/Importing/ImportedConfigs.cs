@@ -20,6 +20,8 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
 
     private readonly string? _stake = tree.StakeList;
 
+    private readonly MemberAddresses _members = MemberAddresses.FromSpec(spec, spec.Nodes);
+
     private readonly FirewallPatches _firewall = new();
 
     /// <summary>Renders the node's config; null if that is impossible. Validation is skipped, because the node already runs.</summary>
@@ -27,14 +29,15 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     {
         var request = Request(node, patches);
         var config = RenderUnchecked(node, request);
-        if (config is null || FirewallConfig.Read(node.Config).Members is not { } members)
+        var members = FirewallConfig.Read(node.Config).Members?.Except(_members).SingleAddresses ?? MemberAddresses.None;
+        if (config is null || members.IsEmpty)
         {
             return config;
         }
 
         // The addresses that only the live rules list need no patch, because 'up' keeps them for as long as a machine has them.
         var rendered = FirewallConfig.Read(config);
-        var missing = rendered.FindMissing(members.SingleAddresses);
+        var missing = rendered.FindMissing(members);
         return rendered.Edit(new(request.Spec, request.Node), missing, MemberAddresses.None, NodeSubnets.None).Text;
     }
 

@@ -4,8 +4,8 @@ using Slipway.Core.Configs.Final;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses firewall changes that would cut off a machine of the cluster, or open a port by accident. Slipway's own rules admit every machine,
-/// so only a deny list or the user's own rules can do either.
+/// Refuses firewall changes that would cut off a machine of the cluster, or open a port by accident. Slipway's own rules admit every
+/// machine, so only a deny list or the user's own rules can do either.
 /// </summary>
 internal static class FirewallRefusals
 {

@@ -45,7 +45,9 @@ public sealed record DesiredState
     /// </summary>
     internal Deferral? Deferral { get; init; }
 
-    /// <summary>The addresses of the machines that this run takes out of the cluster, as CIDRs. The firewalls stop admitting them.</summary>
+    /// <summary>
+    /// The addresses of the machines that this run takes out of the cluster, as CIDRs. The firewalls stop admitting them.
+    /// </summary>
     internal IReadOnlyList<string> DepartedAddresses { get; init; } = [];
 
     /// <summary>The operator accepts that pods lose their network while Cilium's routing, NAT or IPAM changes.</summary>

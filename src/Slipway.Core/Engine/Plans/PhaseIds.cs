@@ -59,7 +59,9 @@ public static class PhaseIds
     /// <summary>Returns the phase that applies machine config changes to the nodes of a role.</summary>
     internal static string ForRole(NodeRole role) => role == NodeRole.ControlPlane ? ControlPlanes : Workers;
 
-    /// <summary>True if the phase changes only which machines the firewalls admit. It does so on every node, whatever the run's scope.</summary>
+    /// <summary>
+    /// True if the phase changes only which machines the firewalls admit. It does so on every node, whatever the run's scope.
+    /// </summary>
     internal static bool IsOfAddresses(string phase) => phase is Firewalls or FirewallCleanup;
 
     /// <summary>True if the phase acts only on validators and does not need access to the machines.</summary>

@@ -119,8 +119,8 @@ internal static class RollbackTarget
         expression?.Split('"') is ["disk.serial == " or "disk.wwid == ", var mark, ..] ? mark : null;
 
     /// <summary>
-    /// Returns the previous config. After a Kubernetes minor upgrade the current images stay, because an older version cannot read the newer
-    /// data.
+    /// Returns the previous config. After a Kubernetes minor upgrade the current images stay, because an older version cannot read the
+    /// newer data.
     /// </summary>
     private static Sensitive RestoreConfig(ClusterSpec spec, NodeSpec node, ObservedState seen, FormerState former)
     {

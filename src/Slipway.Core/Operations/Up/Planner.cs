@@ -90,7 +90,9 @@ public static class Planner
         };
     }
 
-    /// <summary>Plans each phase for the firewalls that the earlier phases leave, so that no change of a firewall is planned twice.</summary>
+    /// <summary>
+    /// Plans each phase for the firewalls that the earlier phases leave, so that no change of a firewall is planned twice.
+    /// </summary>
     /// <param name="narrowed">The desired state for the phases that reach nodes outside the run's scope.</param>
     private static List<PlannedAction> PlanPhases(DesiredState desired, DesiredState narrowed, ObservedState observed)
     {

@@ -27,10 +27,10 @@ internal static class PolicyKeys
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' ingress firewall, which protects a node as soon as it boots. If you omit the key, every node closes its internal ports "
-                    + "and drops denyCIDRs, and validator workers also block all other ports while the network policies are enforced. "
-                    + "With true, all nodes block, even in audit mode; that requires network.operatorCIDRs, and an IP address for every "
-                    + "node. With false, no node has a firewall, and a validator's RPC listens only on 127.0.0.1.",
+                "Talos' ingress firewall, which protects a node as soon as it boots. If you omit the key, every node closes its "
+                    + "internal ports and drops denyCIDRs, and validator workers also block all other ports while the network policies are "
+                    + "enforced. With true, all nodes block, even in audit mode; that requires network.operatorCIDRs, and an IP "
+                    + "address for every node. With false, no node has a firewall, and the RPC listens only on 127.0.0.1.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
@@ -87,9 +87,9 @@ internal static class PolicyKeys
             .Key(
                 "denyCIDRs",
                 Networks(most: 1024),
-                "Source networks to block. Talos' firewall drops their packets on all nodes, and enforced network policies also on all pods. In "
-                    + "the modes guard and enforce, the XDP filter drops them on the ports that it protects. The addresses of operators, "
-                    + "nodes and pods are never blocked.",
+                "Source networks to block. Talos' firewall drops their packets on all nodes, and enforced network policies also on all "
+                    + "pods. In the modes guard and enforce, the XDP filter drops them on the ports that it protects. The addresses of "
+                    + "operators, nodes and pods are never blocked.",
                 policies => policies.DenyCidrs,
                 (policies, ranges) => policies with { DenyCidrs = ranges }
             );

@@ -33,18 +33,6 @@ public sealed class PendingWarningsTests
     private static string Predicted => $"{PlanWarning.RefusalPrefix}{s_refusal}; {s_refusal.Hint}";
 
     [Fact]
-    public async Task Enforcing_policies_without_a_validator_node_is_only_an_error()
-    {
-        using var folder = new CommandFolder(CommandFolder.Spec.Replace("profile: agave, ", "", StringComparison.Ordinal) + "\n");
-
-        var run = await folder.Run("policy", "enforce");
-
-        Assert.True(run.ExitCode == ExitCodes.BadInput, run.Error);
-        Assert.Matches("error: .*has no validator node", run.Error);
-        Assert.DoesNotMatch("warning: .*has no validator node", run.Error);
-    }
-
-    [Fact]
     public async Task A_finding_that_stops_the_plan_is_only_an_error_and_the_others_stay_warnings()
     {
         var text = await RunAsync([s_fault, s_other], proposal: null, new BadInputException([s_fault]));

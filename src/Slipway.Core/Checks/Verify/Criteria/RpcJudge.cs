@@ -61,7 +61,7 @@ internal static class RpcJudge
             return Verdict.Skipped(
                 $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, remove "
                     + "policies.hostFirewall: false from the spec and --rpc-bind-address from the validator's arguments, and run "
-                    + "'slipway up'"
+                    + "'slipway up'. If the spec has neither, run 'slipway validator restart'"
             );
         }
 

@@ -37,8 +37,8 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         if (!HasAuditSpec)
         {
             runner.Warn(
-                "Talos' firewall is unchanged, and a Cilium agent that restarts enforces again: correct the spec, set policies.audit: true, "
-                    + "and run 'slipway up'"
+                "Talos' firewall is unchanged, and a Cilium agent that restarts enforces again: correct the spec, "
+                    + "set policies.audit: true, and run 'slipway up'"
             );
         }
         else if (isWritten)

@@ -119,7 +119,9 @@ internal static class EnforceOperation
         return phases;
     }
 
-    /// <summary>Refuses changes that concern neither the network policies nor the firewall, such as a reboot or a validator's restart.</summary>
+    /// <summary>
+    /// Refuses changes that concern neither the network policies nor the firewall, such as a reboot or a validator's restart.
+    /// </summary>
     private static void ThrowIfOtherChanges(DesiredState desired, Plan plan, ObservedState observed)
     {
         var unrelated = plan

@@ -6,9 +6,9 @@ namespace Slipway.Core.Configs;
 internal sealed record FirewallChange(NodeSpec Node, PlannedAction Action, FirewallConfig Config);
 
 /// <summary>
-/// Plans the firewalls of running nodes, in three steps. All nodes admit new addresses before a run installs anything. Then each node of the
-/// run gets its whole set of rules in one apply, because a rule means the opposite under the default action block. Addresses that no machine
-/// has any more are removed last.
+/// Plans the firewalls of running nodes, in three steps. All nodes admit new addresses before a run installs anything. Then each node of
+/// the run gets its whole set of rules in one apply, because a rule means the opposite under the default action block. Addresses that no
+/// machine has any more are removed last.
 /// </summary>
 internal static class FirewallPlanner
 {
@@ -136,7 +136,9 @@ internal static class FirewallPlanner
         string Describe(MemberAddresses addresses) => ShortList.Names([.. addresses.Select(NodeGroup.All).Select(members.Name)], MaxNamed);
     }
 
-    /// <summary>Lists the running nodes with their configs. A node with a staged config is omitted, because an edit would discard it.</summary>
+    /// <summary>
+    /// Lists the running nodes with their configs. A node with a staged config is omitted, because an edit would discard it.
+    /// </summary>
     private static IEnumerable<(NodeSpec Node, FirewallConfig Live)> ListEditable(IEnumerable<NodeSpec> nodes, ObservedState observed) =>
         from node in nodes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)

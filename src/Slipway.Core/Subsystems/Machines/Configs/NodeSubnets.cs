@@ -7,10 +7,12 @@ namespace Slipway.Core.Configs;
 
 /// <summary>
 /// The subnets that keep a node's kubelet and etcd on the addresses that they use. Without them, Talos moves both to any lower address that
-/// appears, which the other nodes' firewalls do not admit (Talos: controllers/k8s/nodeip.go and etcd/spec.go). Adding them moves nothing, so
-/// it needs no reboot.
+/// appears, which the other nodes' firewalls do not admit (Talos: controllers/k8s/nodeip.go and etcd/spec.go). Adding them moves nothing,
+/// so it needs no reboot.
 /// </summary>
-/// <param name="Kubelet">Empty if the config chooses the subnets itself, or if the address is unknown. So is <paramref name="Etcd"/>.</param>
+/// <param name="Kubelet">
+/// Empty if the config chooses the subnets itself, or if the address is unknown. So is <paramref name="Etcd"/>.
+/// </param>
 internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<string> Etcd)
 {
     public static NodeSubnets None { get; } = new([], []);

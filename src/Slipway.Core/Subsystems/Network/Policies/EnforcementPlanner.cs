@@ -2,7 +2,9 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Plans the end of an audit mode that was set on the Cilium agents, and not in the Helm release. Only a restart ends it.</summary>
+/// <summary>
+/// Plans the end of an audit mode that was set on the Cilium agents, and not in the Helm release. Only a restart ends it.
+/// </summary>
 internal static class EnforcementPlanner
 {
     public static PlannedAction Restart { get; } =

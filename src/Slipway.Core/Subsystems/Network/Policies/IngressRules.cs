@@ -175,7 +175,7 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
 }
 
 /// <summary>
-/// The source ports of a node's outgoing connections. Up to Talos 1.13.9, a rule without the default action block also drops the replies
+/// The source ports of a node's outgoing connections. Before Talos 1.14, a rule without the default action block also drops the replies
 /// that arrive on them (siderolabs/talos#13926).
 /// </summary>
 internal static class EphemeralPorts
@@ -186,7 +186,7 @@ internal static class EphemeralPorts
     /// <summary>Linux's default range.</summary>
     public static PortRange Range { get; } = new(32768, 60999);
 
-    public static ReleaseVersion FirstToPassReplies { get; } = new(1, 13, 10);
+    public static ReleaseVersion FirstToPassReplies { get; } = new(1, 14, 0);
 
     public static bool AreBrokenBy(PortRange ports, ReleaseVersion talos) =>
         talos < FirstToPassReplies && Math.Min(ports.Last, Range.Last) - Math.Max(ports.First, Range.First) >= MinOverlap;

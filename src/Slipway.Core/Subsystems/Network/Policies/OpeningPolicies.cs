@@ -83,7 +83,7 @@ internal static class OpeningPolicies
                 TalosFirewall.IsOn(spec)
                 && !TalosFirewall.Blocks(spec, node)
                 && EphemeralPorts.AreBrokenBy(opening.Ports!, spec.TalosOf(node))
-            let message = $"Talos {spec.TalosOf(node)} leaves {opening.Text} open on {node.Name}, because a rule would also drop replies there"
+            let message = $"Talos {spec.TalosOf(node)} leaves {opening.Text} open on {node.Name}: a rule would also drop replies"
             select CreateError(
                 file,
                 opening,

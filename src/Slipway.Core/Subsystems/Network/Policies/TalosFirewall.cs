@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Decides what Talos' ingress firewall does on a node. The firewall is active from boot, whereas Cilium's policies protect a node only once
-/// its agent has loaded them (measured: 27 s).
+/// Decides what Talos' ingress firewall does on a node. The firewall is active from boot, whereas Cilium's policies protect a node only
+/// once its agent has loaded them (measured: 27 s).
 /// </summary>
 internal static class TalosFirewall
 {

@@ -38,7 +38,9 @@ internal static class ValidatorTraffic
         }
     }
 
-    /// <summary>Returns the gossip range without the RPC and the control ports. Agave's default range, 8000 to 10000, includes some.</summary>
+    /// <summary>
+    /// Returns the gossip range without the RPC and the control ports. Agave's default range, 8000 to 10000, includes some.
+    /// </summary>
     public static IReadOnlyList<PortRange> GossipOnTcp(PolicySpec policies) =>
         PortRange.Without([policies.Gossip], [InternalPorts.Rpc(policies), .. HostPolicy.ControlPorts]);
 

@@ -12,6 +12,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
 
     public const string AnyAddress = "0.0.0.0";
 
+    public const string RpcOnAllAddresses = $"{AgaveOption.RpcAddress}={AnyAddress}";
     public const string DefaultLedger = $"{ValidatorVolumes.Folder}/{ValidatorVolumes.Ledger}";
 
     public IReadOnlyList<AgaveOption> Given { get; } = AgaveOption.Parse(request.Arguments);
@@ -94,7 +95,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         yield return "--full-rpc-api";
         if (IsRpcGuarded)
         {
-            yield return $"{AgaveOption.RpcAddress}={AnyAddress}";
+            yield return RpcOnAllAddresses;
         }
 
         var hasVoteAccount = (Find("--vote-account") ?? Find("--check-vote-account")) is not null;

@@ -60,6 +60,7 @@ internal static class ValidatorObjects
         var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
         var set = Create(spec, validator, node, request, live?.Set.Selector);
         var template = set.Content["spec"]!["template"]!.AsObject();
+        var arguments = new AgaveArguments(spec, node, request);
         var settings = HashWithScriptsOf(null);
         var same = Array.Find([live?.Pod, live?.Set.Template], HasSameSettings);
 
@@ -74,20 +75,31 @@ internal static class ValidatorObjects
         return set;
 
         // Older Slipway releases (state format 4) used the hash of the whole template as the checksum, including their scripts.
+        bool HasSettings(PodView other, string? leftOut) =>
+            other.FindAnnotation(SettingsChecksum) == HashWithScriptsOf(null, leftOut)
+            || other.Checksum == HashWithScriptsOf(other, leftOut);
+
+        // A client whose RPC started on loopback runs on. It gets Slipway's default address at its next start.
         bool HasSameSettings(PodView? other) =>
-            other is not null && (other.FindAnnotation(SettingsChecksum) == settings || other.Checksum == HashWithScriptsOf(other));
+            other is not null
+            && (
+                HasSettings(other, null)
+                || (arguments.Find(AgaveOption.RpcAddress) is null && HasSettings(other, AgaveArguments.RpcOnAllAddresses))
+            );
 
         // Hashes the template with the other pod's scripts. The user's patch is applied afterwards, so that a probe from the patch still
         // counts as a setting.
-        string HashWithScriptsOf(PodView? other)
+        string HashWithScriptsOf(PodView? other, string? leftOut = null)
         {
             var copy = template.DeepClone().AsObject();
             CopyScripts(other?.Spec, copy["spec"]!);
-            if (new AgaveArguments(spec, node, request).DisablesZeroCopy)
+            var words = PodJson.FindContainer(copy["spec"])!["args"]!.AsArray();
+            words.RemoveAll(word => $"{word}" == leftOut);
+            if (arguments.DisablesZeroCopy)
             {
                 // Leave --no-xdp-zero-copy out of the hash. It matters only at the next start, so adding it must not restart a running
                 // client.
-                PodJson.FindContainer(copy["spec"])!["args"]!.AsArray().RemoveAll(word => $"{word}" == AgaveOption.NoXdpZeroCopy);
+                words.RemoveAll(word => $"{word}" == AgaveOption.NoXdpZeroCopy);
             }
 
             Patch(copy);

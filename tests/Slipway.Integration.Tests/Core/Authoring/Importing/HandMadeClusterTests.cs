@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slipway.Cli;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
@@ -52,7 +53,7 @@ public sealed class HandMadeClusterTests
         ]);
 
         await ImportWithoutNotesAsync(cluster);
-        await cluster.SlipwayAsync(ExitCodes.Ok, "plan", "-f", Spec, "--detailed-exitcode");
+        await AssertOnlyFirewallIsPendingAsync(cluster);
         await cluster.SlipwayAsync(ExitCodes.Ok, "up", "-f", Spec, "--yes");
         Assert.Contains("the spec selects iptables masquerading", await VerifyAsync(cluster), StringComparison.Ordinal);
 
@@ -144,7 +145,7 @@ public sealed class HandMadeClusterTests
         await cluster.InstallCiliumAsync([.. s_onTalos, "kubeProxyReplacement=false"]);
 
         await ImportWithoutNotesAsync(cluster);
-        await cluster.SlipwayAsync(ExitCodes.Ok, "plan", "-f", Spec, "--detailed-exitcode");
+        await AssertOnlyFirewallIsPendingAsync(cluster);
         Assert.Contains("mode: cluster-pool", await File.ReadAllTextAsync(cluster[Spec], Cancel), StringComparison.Ordinal);
         Assert.DoesNotContain("delete it", await cluster.SlipwayAsync(ExitCodes.Ok, "up", "-f", Spec, "--yes"), StringComparison.Ordinal);
         Assert.Contains("kube-proxy serves the Services", await VerifyAsync(cluster), StringComparison.Ordinal);
@@ -198,6 +199,14 @@ public sealed class HandMadeClusterTests
 
     private static Task<string> VerifyAsync(HandMadeCluster cluster) =>
         cluster.SlipwayAsync(ExitCodes.Ok, "verify", "-f", Spec, "--passive");
+
+    /// <summary>An import keeps everything that runs. The first run only closes the internal ports.</summary>
+    private static async Task AssertOnlyFirewallIsPendingAsync(HandMadeCluster cluster)
+    {
+        var plan = await cluster.SlipwayAsync(ExitCodes.Ok, "plan", "-f", Spec, "-o", "json");
+        var phases = Regex.Matches(plan, "\"phase\": \"([a-z-]+)\"").Select(match => match.Groups[1].Value);
+        Assert.Equal(["firewall-rules"], phases.Distinct());
+    }
 
     private static async Task ImportWithoutNotesAsync(HandMadeCluster cluster)
     {

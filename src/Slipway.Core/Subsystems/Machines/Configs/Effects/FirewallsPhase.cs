@@ -15,7 +15,9 @@ internal sealed class FirewallsPhase(
     RunClock clock
 ) : Phase
 {
-    /// <summary>Admits the nodes of this run everywhere before they need access. Otherwise a new control plane could not join etcd.</summary>
+    /// <summary>
+    /// Admits the nodes of this run everywhere before they need access. Otherwise a new control plane could not join etcd.
+    /// </summary>
     public static FirewallsPhase ForAdmissions(RunContext run) =>
         Create(run, FirewallPlanner.Admit, token =>
             NodeFacts.For(run).ObserveAsync(FirewallPlanner.Others(run.Wanted), ObservationDepth.Full, token)

@@ -91,7 +91,7 @@ internal static class FirewallRule
                     FaultScope.Configs,
                     document.Root,
                     document.Label,
-                    $"this rule would open port {ports.Text}/{rule.Protocol} to everybody whom it does not exclude, because the node blocks by default",
+                    $"the node blocks by default, so this rule would open port {ports.Text}/{rule.Protocol} to all but its exceptions",
                     "a rule for ports that everybody may reach",
                     "to block addresses, remove the rule and list them in policies.denyCIDRs"
                 );

@@ -6,8 +6,8 @@ using Slipway.Core.Rollouts;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// Tests the policies on the nodes whose Cilium agent was switched to audit mode, and then restarts the agents. A restart discards the audit
-/// option, and also the trial's timer, which would switch the node back to audit mode.
+/// Tests the policies on the nodes whose Cilium agent was switched to audit mode, and then restarts the agents. A restart discards the
+/// audit option, and also the trial's timer, which would switch the node back to audit mode.
 /// </summary>
 internal sealed class EnforcementPhase(
     PolicyFacts facts,

@@ -147,14 +147,14 @@ public sealed class FirewallRenderingTests
     }
 
     [Theory]
-    [InlineData(9, true)]
-    [InlineData(10, false)]
-    public void An_opening_restricts_ephemeral_ports_only_where_Talos_passes_replies(int patch, bool staysOpen)
+    [InlineData(13, true)]
+    [InlineData(14, false)]
+    public void An_opening_restricts_ephemeral_ports_only_where_Talos_passes_replies(int minor, bool staysOpen)
     {
         var feed = new OpeningSpec { Ports = ["32000-49999/tcp"], From = [Prometheus] };
         var spec = CreateSpec(policies => Open(policies, "feed", feed) with { Audit = true }) with
         {
-            Talos = new ReleaseVersion(1, 13, patch),
+            Talos = new ReleaseVersion(1, minor, 0),
         };
 
         var chain = Read(spec, "w1");

@@ -64,7 +64,7 @@ public sealed class FirewallRuleTests
     [Theory]
     [InlineData("1.13.9", "{subnet: 203.0.113.0/24}", 1)]
     [InlineData("1.13.9", "{subnet: 0.0.0.0/0}", 0)]
-    [InlineData("1.13.10", "{subnet: 203.0.113.0/24}", 0)]
+    [InlineData("1.14.0", "{subnet: 203.0.113.0/24}", 0)]
     public void A_rule_that_drops_replies_to_gossip_is_an_error(string talos, string source, int errors)
     {
         var found = Errors(NodeRole.Worker, Rule("8000-8002", source, "udp"), talos: talos);
@@ -77,7 +77,7 @@ public sealed class FirewallRuleTests
     [InlineData("1.13.9", "1024-65535", "10.0.0.0/8", 1)]
     [InlineData("1.13.9", "1024-65535", "0.0.0.0/0", 0)]
     [InlineData("1.13.9", "50000-50001", "10.0.0.0/8", 0)]
-    [InlineData("1.13.10", "1024-65535", "10.0.0.0/8", 0)]
+    [InlineData("1.14.0", "1024-65535", "10.0.0.0/8", 0)]
     public void A_rule_that_drops_replies_to_the_node_is_a_warning(string talos, string ports, string subnet, int warnings) =>
         Assert.Equal(
             warnings,

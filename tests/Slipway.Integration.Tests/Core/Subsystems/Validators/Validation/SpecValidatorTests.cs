@@ -128,7 +128,7 @@ public sealed class SpecValidatorTests
     [Fact]
     public async Task A_Service_in_front_of_an_RPC_on_loopback_gets_a_warning()
     {
-        using var folder = new CommandFolder(Spec + "    rpcService: true");
+        using var folder = new CommandFolder(Spec + "    rpcService: true\npolicies: {hostFirewall: false}");
 
         Assert.Contains("connections to its Service are refused", (await folder.Run("validate")).Error, StringComparison.Ordinal);
     }
