@@ -75,16 +75,18 @@ public sealed class ValidatorTests(RealCluster cluster)
     [Fact]
     public async Task A_running_pod_with_its_RPC_on_all_addresses_is_found_after_its_StatefulSet_has_changed()
     {
-        const string Warning = "w1: the validator's RPC listens on all addresses";
         await using var ns = new TestCluster.Scratch(cluster, "open-rpc");
         await cluster.ApplyAsync(await ManifestAsync("w1", "--namespace", ns.Name, "--", "--rpc-bind-address", "0.0.0.0"));
         await cluster.KubectlAsync($"wait -n {ns} pod/w1-0 --for=create {TestCluster.Timeout}");
         await cluster.WaitAsync(ns.Name, "pod/w1-0", "condition=PodScheduled");
-        await cluster.ApplyAsync(await ManifestAsync("w1", "--namespace", ns.Name));
+        await cluster.ApplyAsync(await ManifestAsync("w1", "--namespace", ns.Name, "--", "--rpc-bind-address", "127.0.0.1"));
+        var spec = await File.ReadAllTextAsync(cluster.Folder.At("cluster.yaml"), Cancel);
+        var open = spec.Replace("policies: {", "policies: {hostFirewall: false, ", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(cluster.Folder.At("open.yaml"), open, Cancel);
 
-        var plan = await cluster.MustAsync("plan");
+        var plan = await cluster.SlipwayAsync("plan", "-f", "open.yaml");
 
-        Assert.Contains(Warning, plan.Out + plan.Error, StringComparison.Ordinal);
+        Assert.Contains("the validator's RPC listens on all addresses", plan.Out + plan.Error, StringComparison.Ordinal);
     }
 
     [Fact]

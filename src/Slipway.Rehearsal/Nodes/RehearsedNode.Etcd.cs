@@ -1,5 +1,4 @@
 using Slipway.Rehearsal.Clusters;
-using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;

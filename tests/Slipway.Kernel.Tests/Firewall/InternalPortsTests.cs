@@ -2,9 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Core.Spec;
-using Slipway.Core.Spec.Reading;
 using Slipway.Kernel.Tests.Machine;
-using Slipway.Testing;
 using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Firewall;

@@ -82,7 +82,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var isLive = context.Get(_live);
-        var (spec, simulation, cut, isAudit) = isLive
+        var (spec, simulation, cut, isAudit, isWhole) = isLive
             ? await SimulateLiveAsync(context, cancellationToken)
             : await SimulateSpecAsync(context, cancellationToken);
         var rows = TrafficTable.Build(
@@ -98,7 +98,9 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         context.Output.Write("PolicySimulation", new Simulation(isAudit, cut, rows), console =>
             TrafficView.Write(console, rows, cut, isAudit ? note : null)
         );
-        return cut.Count == 0 ? ExitCodes.Ok : ExitCodes.Unsafe;
+        return cut.Count > 0 ? ExitCodes.Unsafe
+            : isWhole ? ExitCodes.Ok
+            : ExitCodes.Unreachable;
 
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
             [.. (context.Get(option) ?? []).Select(text => NetworkEndArgument.Parse(spec, name, text))];
@@ -150,7 +152,8 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         var observed = WrongMachines.Exclude(run.Wanted, run.Facts.Snapshot());
         var seen = observed.Cluster;
         var reach = new LiveReach(spec, observed);
-        foreach (var part in UnknownParts.Find(run.Wanted, observed))
+        var unknown = UnknownParts.Find(run.Wanted, observed).ToList();
+        foreach (var part in unknown)
         {
             context.Output.Warn($"could not read {part}");
         }
@@ -173,7 +176,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
 
         var simulation = reach.Simulate([.. added, .. networkPolicies], forwarded, new FilterSimulation(filters));
-        return new Model(labeled, simulation, cut, SuspendedPolicies.IsAudit(seen));
+        return new Model(labeled, simulation, cut, SuspendedPolicies.IsAudit(seen), IsWhole: unknown.Count == 0);
 
         async Task<IReadOnlyList<Manifest>> ListAsync(string kind) =>
             seen.ApiReady ? await run.Kubernetes.ObjectsAsync("v1", kind, cancellationToken) : [];
@@ -218,7 +221,13 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
     }
 
-    private sealed record Model(ClusterSpec Spec, PolicySimulation Simulation, IReadOnlyList<string> Cut, bool IsAudit);
+    private sealed record Model(
+        ClusterSpec Spec,
+        PolicySimulation Simulation,
+        IReadOnlyList<string> Cut,
+        bool IsAudit,
+        bool IsWhole = true
+    );
 
     /// <param name="Audit">True if the spec, or with --live the cluster, is in audit mode.</param>
     /// <param name="Cut">The connections needed to run or administer the cluster that the policies would drop.</param>

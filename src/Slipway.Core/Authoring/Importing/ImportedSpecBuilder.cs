@@ -45,7 +45,7 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
             new ImportedLinks(node, isFull: true).Private is { } link
             && link.Addresses.Select(own => $"{own.Network}").SequenceEqual(node.Network.Settings.KubeletSubnets)
         )
-            ? YamlBuilder.Texts(subnets)
+            ? YamlBuilder.Texts(subnets.Where(subnet => !subnet.StartsWith('!')))
             : null;
 
     /// <summary>

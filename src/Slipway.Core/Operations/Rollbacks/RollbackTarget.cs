@@ -1,5 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;

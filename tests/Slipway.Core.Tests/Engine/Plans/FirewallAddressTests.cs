@@ -133,7 +133,8 @@ public sealed class FirewallAddressTests
         Assert.All(repaired.Nodes.Values, node => Assert.True(Admits(node.Config!, Kubelet, address.Split('/')[0])));
         Assert.Empty(Planner.Plan(desired, repaired).Actions);
         var settings = FirewallConfig.Read(repaired.Nodes["cp1"].Config!).Settings;
-        Assert.Equal(["10.0.0.0/24", "10.0.0.0/24"], [.. settings.KubeletSubnets, .. settings.EtcdSubnets]);
+        Assert.Equal(["10.0.0.0/24"], settings.KubeletSubnets);
+        Assert.Equal(["10.0.0.0/24", $"!{s_spec.Endpoint.Host}/32"], settings.EtcdSubnets);
     }
 
     [Fact]

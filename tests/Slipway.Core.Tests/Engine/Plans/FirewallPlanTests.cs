@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;

@@ -83,6 +83,8 @@ public sealed class RepairRulesTests
     [InlineData(PhaseIds.Policies, "no release", "it belongs to the change of Cilium's release")]
     [InlineData(PhaseIds.Policies, "release audits", "it belongs to the change of Cilium's release")]
     [InlineData(PhaseIds.Policies, "edited enforcement", "someone edited how Cilium enforces policies")]
+    [InlineData(PhaseIds.FirewallRules, "switched to audit", "policies were switched off with 'slipway policy audit'")]
+    [InlineData(PhaseIds.FirewallRules, "release audits", "it belongs to the change of the policy mode")]
     [InlineData(PhaseIds.Workers, "staged config", "someone is testing or has staged a config on w1")]
     public void The_state_of_the_cluster_can_block_a_repair(string phase, string change, string reason)
     {

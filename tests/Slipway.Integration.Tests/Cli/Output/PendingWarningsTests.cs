@@ -12,7 +12,6 @@ using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Testing.Clusters;
-using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Integration.Tests.Cli.Output;
 

@@ -126,6 +126,17 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
                 };
             }
 
+            var live = FirewallChain.Read(spec, run.Facts.Nodes[node.Name].Config!);
+            if (!live.Blocks)
+            {
+                return null;
+            }
+
+            if (BlockLift.FindObstacle(spec, node, live, FirewallChain.Read(spec, change.Config.Text)) is { } obstacle)
+            {
+                return $"{obstacle}; review that with 'slipway plan', and run 'slipway up'";
+            }
+
             return await EnforcementStop.FindProblemAsync(() =>
                 run.Effects.StepAsync(node.Name, change.Action.Summary, () => FirewallsPhase.ForRules(run).SendAsync(change, token))
             );

@@ -57,7 +57,7 @@ internal sealed class FirewallConfig
     /// <summary>Returns the config with other addresses in each of Slipway's rules that admit nodes, and with the given subnets.</summary>
     public FirewallConfig Edit(IngressRules rules, MemberAddresses added, MemberAddresses removed, NodeSubnets subnets)
     {
-        if (added.IsEmpty && removed.IsEmpty && !subnets.Describe().Any())
+        if (added.IsEmpty && removed.IsEmpty && subnets.IsEmpty)
         {
             return this;
         }

@@ -1,5 +1,3 @@
-using Slipway.Core.Configs.Final;
-
 namespace Slipway.Core.Configs;
 
 /// <summary>Describes the changes to Talos' firewall in a plan.</summary>

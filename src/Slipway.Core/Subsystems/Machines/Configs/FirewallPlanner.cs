@@ -54,7 +54,7 @@ internal static class FirewallPlanner
             var replaced = live.WithRulesOf(members.Complete(node));
             var differences = replaced == live ? [] : ConfigDiff.Compare(live.Text.Reveal(), replaced.Text.Reveal());
             var subnets = members.ChooseSubnets(node).FindMissing(live.Settings);
-            if (differences.Count == 0 && !subnets.Describe().Any())
+            if (differences.Count == 0 && subnets.IsEmpty)
             {
                 continue;
             }

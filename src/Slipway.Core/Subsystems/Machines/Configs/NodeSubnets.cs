@@ -17,6 +17,8 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
 {
     public static NodeSubnets None { get; } = new([], []);
 
+    public bool IsEmpty => Kubelet.Count == 0 && Etcd.Count == 0;
+
     /// <param name="rendered">The settings of the config that the spec renders.</param>
     /// <param name="live">The settings of the node's config; null for a blank machine.</param>
     /// <param name="peer">For a blank machine, the settings of a running node, whose subnets the machine joins if it can.</param>
@@ -32,20 +34,7 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
         var after = LiveNetwork.WithLeases(spec.NetworkOf(node), seen, node.Address);
         var now = live is null ? after : LiveNetwork.Read(seen, NodeDetail.Nothing, live, node.Address);
         var kubelet = rendered.KubeletSubnets.Count > 0 ? [] : Keep(live?.KubeletSubnets) ?? FindKubeletSubnets();
-        var choosesEtcd = rendered.EtcdSubnets.Count > 0 || !rendered.IsControlPlane;
-        var etcd = choosesEtcd
-            ? []
-            : Keep(live?.EtcdSubnets)
-                ??
-                [
-                    .. ListSubnets([
-                            .. Join(peer?.EtcdSubnets),
-                            .. Join(peer?.KubeletSubnets),
-                            .. now.EtcdAddresses,
-                            .. after.EtcdAddresses,
-                        ])
-                        .Take(1),
-                ];
+        var etcd = rendered.EtcdSubnets.Count > 0 || !rendered.IsControlPlane ? [] : Keep(live?.EtcdSubnets) ?? FindEtcdSubnets();
         return new(kubelet, etcd);
 
         // The subnets of the live config stay for as long as they select an address.
@@ -62,6 +51,20 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
                 ? []
                 : [.. families.Select(all => used.Find(subnet => NetworkSettings.WholeFamily(subnet) == all) ?? all)];
         }
+
+        // etcd advertises all its addresses in the subnet, so an endpoint that may move between the nodes is excluded.
+        IReadOnlyList<string> FindEtcdSubnets() =>
+            ListSubnets([.. Join(peer?.EtcdSubnets), .. Join(peer?.KubeletSubnets), .. now.EtcdAddresses, .. after.EtcdAddresses])
+                .FirstOrDefault() switch
+            {
+                null => [],
+                var subnet when spec.FindForeignEndpoint() is { } endpoint && IPNetwork.Parse(subnet).Contains(endpoint) =>
+                [
+                    subnet,
+                    $"!{Cidr.Host(endpoint)}",
+                ],
+                var subnet => [subnet],
+            };
 
         // Skips the addresses that the node loses with its new config.
         IEnumerable<string> ListSubnets(IEnumerable<IPAddress> addresses) =>

@@ -40,6 +40,8 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
     /// <summary>A rule that admits the operators, in every mode.</summary>
     public const string ForKubelet = "slipway-kubelet";
 
+    public const string ForRpc = "slipway-rpc";
+
     private const string Tcp = "tcp";
     private const string Udp = "udp";
 
@@ -119,7 +121,7 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
         if (hasRpc)
         {
             var operators = spec.Policies.RpcClients.Contains(RpcClient.Operators) ? _operators : [];
-            yield return new("slipway-rpc", Tcp, [InternalPorts.Rpc(spec.Policies)], NodeGroup.All, [.. operators, .. _pods]);
+            yield return new(ForRpc, Tcp, [InternalPorts.Rpc(spec.Policies)], NodeGroup.All, [.. operators, .. _pods]);
         }
     }
 

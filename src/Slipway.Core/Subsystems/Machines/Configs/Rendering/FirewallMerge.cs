@@ -107,13 +107,7 @@ internal static class FirewallMerge
         }
     }
 
-    private static void Add(
-        List<ConfigDocument> config,
-        string name,
-        string protocol,
-        IReadOnlyList<PortRange> ports,
-        YamlSequenceNode ingress
-    )
+    private static void Add(List<ConfigDocument> config, string name, string protocol, List<PortRange> ports, YamlSequenceNode ingress)
     {
         if (ports.Count > 0)
         {

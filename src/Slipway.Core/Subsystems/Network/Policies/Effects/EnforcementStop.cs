@@ -1,8 +1,6 @@
 using System.ComponentModel;
-using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks;
 using Slipway.Core.Timing;
 
@@ -12,7 +10,6 @@ namespace Slipway.Core.Policies.Effects;
 /// Switches all nodes to audit mode immediately, whereas a helm upgrade would switch them one at a time as the agents restart. It is safe
 /// to repeat, and does not use the Talos API, which the policies may have blocked.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 internal sealed class EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock)
 {
     /// <summary>

@@ -189,16 +189,14 @@ internal sealed class LiveReach
             from entry in PolicyRules.Items(rule["toPorts"])
             from port in PolicyRules.Items(entry.Item["ports"])
             select PortMatch.Range(port.Item["port"], port.Item["endPort"]);
-        var starts = rules
-            .SelectMany(rule => rule.Ports)
-            .Select(ports => new PortRange(ports.From, ports.To))
-            .Concat([.. ofPolicies.OfType<PortRange>(), .. services.Select(service => service.Ports), PortMatch.All])
-            .SelectMany(range => (int[])[range.First, range.Last + 1])
-            .Where(port => port >= PortMatch.All.First && port <= PortMatch.All.Last + 1)
-            .Distinct()
-            .Order()
-            .ToList();
-        return starts.Zip(starts.Skip(1), (first, next) => new PortRange(first, next - 1));
+        return PortRange
+            .Split([
+                .. rules.SelectMany(rule => rule.Ranges),
+                .. ofPolicies.OfType<PortRange>(),
+                .. services.Select(service => service.Ports),
+                PortMatch.All,
+            ])
+            .Where(segment => segment.First >= PortMatch.All.First && segment.Last <= PortMatch.All.Last);
     }
 
     /// <summary>Returns an address that is not a node's from each range of senders that all rules and policies treat alike.</summary>

@@ -1,5 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
