@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Benchmarks;
+using Slipway.Core.Configs;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Policies.Simulation;
 
@@ -27,6 +28,9 @@ public sealed record ClusterAnswers
 
     /// <summary>Who can reach what now; null if the nodes and the policies were not observed.</summary>
     internal LiveReach? Reach { get; init; }
+
+    /// <summary>The addresses that the firewalls must admit besides those in the spec; null if the nodes were not observed.</summary>
+    internal LiveMembers? Members { get; init; }
 
     /// <summary>Nodes as Hubble's relay sees them.</summary>
     public Answer<IReadOnlyList<HubbleNode>> HubbleNodes { get; init; } = Answer.NotAsked<IReadOnlyList<HubbleNode>>();

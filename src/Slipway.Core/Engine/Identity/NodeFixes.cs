@@ -51,7 +51,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             }
 
             var replace = Replace(condition, "ADDRESS");
-            return Spec.ValidatorOn(Node.Name) is null && !Observed.Local.IsDayZero
+            var leavesControlPlane = Spec.ControlPlanes.Any(other => other.Name != Node.Name);
+            return leavesControlPlane && Spec.ValidatorOn(Node.Name) is null && !Observed.Local.IsDayZero
                 ? replace.Or(new("or, if you have no replacement, run", AdvisedCommand.RemoveDeadNode(Node.Name, MayVote)), ", ")
                 : replace;
         }

@@ -51,7 +51,8 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
     private ChangeRefusal? AddressStaysEndpoint()
     {
         var keepsEndpoint = wanted.ControlPlanes.Any(other => NodeEndpoints.IsAddressOf(other, wanted.Endpoint));
-        if (keepsEndpoint || !NodeEndpoints.IsAddressOf(Node, wanted.Endpoint))
+        // Without another control plane, the endpoint cannot move. 'node remove' rejects that case before it plans.
+        if (keepsEndpoint || !wanted.ControlPlanes.Any() || !NodeEndpoints.IsAddressOf(Node, wanted.Endpoint))
         {
             return null;
         }

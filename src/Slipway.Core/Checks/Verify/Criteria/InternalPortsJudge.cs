@@ -17,7 +17,9 @@ internal static class InternalPortsJudge
         }
 
         var nodes = desired.Spec.Nodes.IntersectBy(answers.Nodes.Select(node => node.Node), node => node.Name);
-        return Proof.Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, desired.Configs[node.Name]))));
+        return Proof.Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, FindWanted(node)))));
+
+        Sensitive FindWanted(NodeSpec node) => answers.Members?.CompleteWithoutVacant(node).Text ?? desired.Configs[node.Name];
     }
 
     private static Verdict Judge(LiveReach? reach, NodeSpec node, Sensitive wantedConfig)

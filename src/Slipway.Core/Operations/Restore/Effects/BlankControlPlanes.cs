@@ -6,11 +6,10 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Installs blank control planes for a restore when no control plane is left. Works like 'up' limited to those nodes.</summary>
 internal static class BlankControlPlanes
 {
-    public static IReadOnlyList<PhaseDefinition> Phases { get; } =
-    [
-        new(PhaseIds.Preflight, "Preflight", null, run => new CheckPhase(run)),
-        .. UpPhases.Phases.Where(phase => phase.Id is PhaseIds.ControlPlanes or PhaseIds.Install),
-    ];
+    public static PhaseDefinition Preflight { get; } = new(PhaseIds.Preflight, "Preflight", null, run => new CheckPhase(run));
+
+    public static IReadOnlyList<PhaseDefinition> InstallPhases { get; } =
+    [.. UpPhases.Phases.Where(phase => phase.Id is PhaseIds.ControlPlanes or PhaseIds.Install)];
 
     /// <summary>Finds the blank control planes whose fingerprints are confirmed.</summary>
     /// <param name="blank">All nodes in maintenance mode.</param>

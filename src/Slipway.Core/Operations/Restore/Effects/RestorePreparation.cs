@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
@@ -157,7 +158,13 @@ internal static class RestorePreparation
         // The plan is built from the phases, so it is assigned below. DataGuard reads the plan only when its phase runs.
         Plan? plan = null;
         var phases = new RunPhases([
-            .. installs ? BlankControlPlanes.Phases : [],
+            .. installs ? [BlankControlPlanes.Preflight] : Array.Empty<PhaseDefinition>(),
+            // The restore waits for etcd's members and for all kubelets, so no firewall may drop their traffic.
+            UpPhases.Phases.Single(phase => phase.Id == PhaseIds.Firewalls) with
+            {
+                Create = FirewallsPhase.ForRestore,
+            },
+            .. installs ? BlankControlPlanes.InstallPhases : [],
             new PhaseDefinition(
                 RestorePlanner.Phase,
                 "Start etcd from the snapshot",

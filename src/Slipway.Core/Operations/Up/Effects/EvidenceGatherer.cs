@@ -134,6 +134,7 @@ public static class EvidenceGatherer
     )
     {
         var exportFile = ExportFile(desired.CiliumValues);
+        var observed = WrongMachines.Exclude(desired, latest.Snapshot());
         return new ClusterAnswers
         {
             Desired = desired,
@@ -148,7 +149,8 @@ public static class EvidenceGatherer
                     ),
                 cancellationToken
             ),
-            Reach = new(desired.Spec, WrongMachines.Exclude(desired, latest.Snapshot())),
+            Reach = new(desired.Spec, observed),
+            Members = new(desired, observed),
             Release = DescribeRelease(latest.Cluster),
             Workloads = await AskWorkloadsAsync(kubernetes, cancellationToken),
             Settings = await AskAsync("kubectl -n kube-system get configmap cilium-config", async () =>

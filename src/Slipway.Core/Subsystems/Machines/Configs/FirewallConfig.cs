@@ -71,7 +71,9 @@ internal sealed class FirewallConfig
             foreach (var rule in documents.Where(FirewallChain.IsRule))
             {
                 var group = FirewallOpening.SplitNames(rule.Name ?? "").Max(name => groups.GetValueOrDefault(name));
-                EditSources(rule.Root, [.. added.Select(group)], [.. removed.Select(group)]);
+                // An address that a worker has taken over from a control plane leaves only the rules for control planes.
+                var leaving = group == NodeGroup.All ? removed.Nodes : removed.Select(group);
+                EditSources(rule.Root, [.. added.Select(group)], [.. leaving]);
             }
 
             last = _lastEdit = new(parts, Write(documents));

@@ -118,10 +118,13 @@ internal static class FirewallPlanner
         {
             var added = live.FindMissing(members.OfRun);
             var removed = findRemoved(node);
+            var unused = removed.Where(removed.Nodes.Contains);
+            var ofWorkers = removed.Except(unused);
             string?[] parts =
             [
                 added.IsEmpty ? null : $"let {Describe(added)} in through Talos' firewall",
-                removed.IsEmpty ? null : $"close Talos' firewall to {Describe(removed)}, which no node has",
+                unused.IsEmpty ? null : $"close Talos' firewall to {Describe(unused)}, which no node has",
+                ofWorkers.IsEmpty ? null : $"close etcd's ports to {Describe(ofWorkers)}, which no control plane has",
             ];
             if (string.Join("; ", parts.OfType<string>()) is { Length: > 0 } summary)
             {

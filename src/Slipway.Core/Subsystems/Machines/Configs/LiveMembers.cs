@@ -32,12 +32,11 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
         && !registered.Except(desired.Spec.Nodes.Select(observed.Cluster.NodeFor)).Any();
 
     /// <summary>Returns the node's rendered config with all addresses that its firewall must admit, and with its subnets.</summary>
-    public FirewallConfig Complete(NodeSpec node)
-    {
-        var rendered = FirewallConfig.Read(desired.Configs[node.Name]);
-        var missing = rendered.FindMissing(MemberAddresses.Combine(Needed, FindUnexplained(node)));
-        return rendered.Edit(new(desired.Spec, node), missing, MemberAddresses.None, ChooseSubnets(node));
-    }
+    public FirewallConfig Complete(NodeSpec node) => Complete(node, FindUnexplained(node));
+
+    /// <summary>Returns the completed config as it is at the end of a run, which removes the vacant addresses last.</summary>
+    public FirewallConfig CompleteWithoutVacant(NodeSpec node) =>
+        Complete(node, FindUnexplained(node).Where(range => !observed.Cluster.VacantAddresses.Contains(range)));
 
     public NodeSubnets ChooseSubnets(NodeSpec node) =>
         observed.Nodes.GetValueOrDefault(node.Name) is { } seen
@@ -80,6 +79,13 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
         var node = desired.Spec.Nodes.FirstOrDefault(node => FindAddresses([node]).Nodes.Contains(range))?.Name
             ?? observed.Cluster.Nodes?.FirstOrDefault(node => node.InternalAddresses.Contains(address))?.Name;
         return node is null ? address : $"{node} ({address})";
+    }
+
+    private FirewallConfig Complete(NodeSpec node, MemberAddresses kept)
+    {
+        var rendered = FirewallConfig.Read(desired.Configs[node.Name]);
+        var missing = rendered.FindMissing(MemberAddresses.Combine(Needed, kept));
+        return rendered.Edit(new(desired.Spec, node), missing, MemberAddresses.None, ChooseSubnets(node));
     }
 
     /// <summary>Lists a machine's addresses. A blank machine loses the IPv4 leases that its config does not ask for.</summary>

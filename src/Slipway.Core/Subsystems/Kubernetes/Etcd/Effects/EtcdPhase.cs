@@ -35,7 +35,10 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
                 : Verdict.Failed(
                     string.Join("; ", Leftovers.Find(desired.Spec, latest.Cluster with { Nodes = null })),
                     cause: FailureReason.Unsafe
-                );
+                ) with
+                {
+                    Step = Leftovers.FindMemberStep(desired.Spec, latest.Cluster),
+                };
         }
 
         if (missing.Find(node => latest.Cluster.StaleMembers.Contains(node.Name)) is { } stale)

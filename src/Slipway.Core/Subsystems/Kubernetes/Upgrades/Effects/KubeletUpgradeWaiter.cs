@@ -25,7 +25,7 @@ internal sealed class KubeletUpgradeWaiter(
         }
 
         await facts.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
-        return latest.Cluster.NodeFor(node);
+        return FindRegistered(node);
     }
 
     /// <param name="image">The kubelet's new image.</param>
@@ -58,17 +58,24 @@ internal sealed class KubeletUpgradeWaiter(
                 Node = node.Name,
                 Expected = $"a ready node whose kubelet runs from {image}",
                 Found = reason,
-                Hint =
-                    $"no other kubelet was changed; look at 'talosctl -n {node.Address} logs kubelet', then run the same command to "
-                    + "continue",
+                Step = NextStep
+                    .Retry($"look at 'talosctl -n {node.Address} logs kubelet', then run the same command to continue")
+                    .After("no other kubelet was changed"),
             },
             cancellationToken
         );
     }
 
+    /// <summary>Finds the Node that the kubelet updates. A machine that a later phase renames still reports under its hostname.</summary>
+    private KubernetesNode? FindRegistered(NodeSpec node)
+    {
+        var hostname = latest.Nodes.GetValueOrDefault(node.Name)?.Hostname ?? node.Name;
+        return latest.Cluster.NodeFor(node with { Name = hostname }) ?? latest.Cluster.NodeFor(node);
+    }
+
     private string? FindProblem(NodeSpec node, KubernetesNode before, string image)
     {
-        if (latest.Cluster.NodeFor(node) is not { } now)
+        if (FindRegistered(node) is not { } now)
         {
             return "Kubernetes does not list the node";
         }

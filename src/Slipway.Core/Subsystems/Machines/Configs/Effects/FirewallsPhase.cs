@@ -23,6 +23,10 @@ internal sealed class FirewallsPhase(
             NodeFacts.For(run).ObserveAsync(FirewallPlanner.Others(run.Wanted), ObservationDepth.Full, token)
         );
 
+    /// <summary>Like <see cref="ForAdmissions"/>, for a run in which no earlier phase has observed the nodes.</summary>
+    public static FirewallsPhase ForRestore(RunContext run) =>
+        Create(run, FirewallPlanner.Admit, token => NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Full, token));
+
     public static FirewallsPhase ForRules(RunContext run) => Create(run, FirewallPlanner.ReplaceRules, _ => Task.CompletedTask);
 
     public static FirewallsPhase ForCleanup(RunContext run) => Create(run, FirewallPlanner.CleanUp, async token =>

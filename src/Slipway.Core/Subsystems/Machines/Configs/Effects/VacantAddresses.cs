@@ -18,9 +18,12 @@ internal sealed class VacantAddresses(ITalosFleet fleet, DesiredState desired, F
         }
 
         var unexplained = MemberAddresses.Combine(desired.Spec.Nodes.Select(members.FindUnexplained)).Select(NodeGroup.All);
+        // A worker's address is unexplained only in the rules for control planes, and no control plane can have it too.
+        var ofWorkers = members.FindAddresses(desired.Spec.Workers).Nodes;
         var answers = await InParallel.SelectAsync(
             [.. unexplained.Except(latest.Cluster.VacantAddresses)],
-            async (string range, CancellationToken token) => (Range: range, IsVacant: await IsVacantAsync(range.Split('/')[0], token)),
+            async (string range, CancellationToken token) =>
+                (Range: range, IsVacant: ofWorkers.Contains(range) || await IsVacantAsync(range.Split('/')[0], token)),
             cancellationToken
         );
         var vacant = answers.Where(answer => answer.IsVacant).Select(answer => answer.Range);
