@@ -71,7 +71,13 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     {
         var members = Cluster.Etcd ?? [];
         var byName = members.FirstOrDefault(member => member.Hostname == Node.Name);
-        if (byName is not null || HasLostAddress)
+        if (HasLostAddress)
+        {
+            // A renamed machine's member keeps the previous name until etcd restarts. It belongs to the node that the machine is now.
+            return byName?.Id == Machine!.EtcdMemberId ? null : byName;
+        }
+
+        if (byName is not null)
         {
             return byName;
         }
