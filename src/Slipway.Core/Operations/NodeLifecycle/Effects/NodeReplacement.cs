@@ -37,7 +37,10 @@ internal sealed class NodeReplacement(
 
         var departure = Departure.ForReplacement(FindSuccessor(source.Read(draft.Text))) with { ResumedTargets = resumedTargets };
         var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(draft.Text, draft.Summary));
-        var proposal = await LeavingProposals.ProposeDayZeroAsync(readOnly.For(draft.Wanted), leaving, switchedOff, cancellationToken);
+        // Before the bootstrap, no address counts as vacant. The plan must still say that the firewalls close to the old machine.
+        var departed = MemberAddresses.FromSpec(readOnly.Desired.Spec, [node]).Nodes;
+        var dayZero = readOnly.For(draft.Wanted with { DepartedAddresses = [.. departed] });
+        var proposal = await LeavingProposals.ProposeDayZeroAsync(dayZero, leaving, switchedOff, cancellationToken);
         if (proposal is null)
         {
             // A node that has moved may be the only control plane, so etcd must be queried at the new address.
