@@ -126,7 +126,7 @@ internal static class UpPhases
             run,
             FirewallPlanner.Others(run.Wanted),
             Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>(),
-            VacantAddresses.For(run).ObserveAsync
+            VacantAddressFacts.For(run).ObserveAsync
         );
 
     private static void ThrowIfHarmful(RunContext run) => HarmfulChangesCheck.ThrowIfAny(run.Wanted, run.Facts);

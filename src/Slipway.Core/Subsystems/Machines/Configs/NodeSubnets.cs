@@ -61,7 +61,7 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
                 var subnet when spec.FindForeignEndpoint() is { } endpoint && IPNetwork.Parse(subnet).Contains(endpoint) =>
                 [
                     subnet,
-                    $"!{Cidr.Host(endpoint)}",
+                    $"!{Cidrs.Single($"{endpoint}")}",
                 ],
                 var subnet => [subnet],
             };

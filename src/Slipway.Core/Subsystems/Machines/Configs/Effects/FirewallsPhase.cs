@@ -36,7 +36,7 @@ internal sealed class FirewallsPhase(
                 await NodeFacts.For(run).ObserveAsync(run.Wanted.NodesInScope, ObservationDepth.Full, token);
             }
 
-            await VacantAddresses.For(run).ObserveAsync(token);
+            await VacantAddressFacts.For(run).ObserveAsync(token);
         });
 
     public override async Task ObserveAsync(CancellationToken cancellationToken)

@@ -4,9 +4,9 @@ namespace Slipway.Core.Configs.Effects;
 /// Finds the addresses that the firewalls admit although no machine of the cluster has them. Whoever gets such an address next would be
 /// admitted too. Each address is probed, because a machine that an older spec lacks may still run there.
 /// </summary>
-internal sealed class VacantAddresses(ITalosFleet fleet, DesiredState desired, FactStore latest)
+internal sealed class VacantAddressFacts(ITalosFleet fleet, DesiredState desired, FactStore latest)
 {
-    public static VacantAddresses For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts);
+    public static VacantAddressFacts For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts);
 
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
