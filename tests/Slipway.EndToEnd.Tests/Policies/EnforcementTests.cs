@@ -86,7 +86,8 @@ public sealed class EnforcementTests
         Assert.Contains("w1: reachable with enforced policies", back.Error + back.Out, StringComparison.Ordinal);
 
         // A switch that reaches only the agents is also undone on cp1, which no host policy selects.
-        await lab.ChangeSpecAsync(spec => spec.Replace("audit: true", "audit: &mode false", StringComparison.Ordinal), Cancel);
+        const string Anchored = "\n  audit: &mode false\n  gossip: 8000-8030";
+        await lab.ChangeSpecAsync(_ => original.Replace(" {gossip: 8000-8030}", Anchored, StringComparison.Ordinal), Cancel);
         Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
         var dryRun = await EnforceAsync(lab, 0, "--dry-run");
         Assert.Contains("test enforced policies on w1", dryRun, StringComparison.Ordinal);
