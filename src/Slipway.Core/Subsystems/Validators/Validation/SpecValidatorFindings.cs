@@ -100,7 +100,7 @@ internal static class SpecValidatorFindings
             yield return Warning(
                 "rpcService",
                 "the RPC listens on 127.0.0.1 alone, so connections to its Service are refused",
-                "policies.audit: false and Talos' firewall, behind which the RPC listens on all addresses"
+                "Talos' firewall (policies.hostFirewall), behind which the RPC listens on all addresses"
             );
         }
 

@@ -200,12 +200,12 @@ public sealed class HandMadeClusterTests
     private static Task<string> VerifyAsync(HandMadeCluster cluster) =>
         cluster.SlipwayAsync(ExitCodes.Ok, "verify", "-f", Spec, "--passive");
 
-    /// <summary>An import keeps everything that runs. The first run only closes the internal ports.</summary>
+    /// <summary>An import keeps everything that runs. The first run only closes the internal ports, and writes the access files.</summary>
     private static async Task AssertOnlyFirewallIsPendingAsync(HandMadeCluster cluster)
     {
         var plan = await cluster.SlipwayAsync(ExitCodes.Ok, "plan", "-f", Spec, "-o", "json");
         var phases = Regex.Matches(plan, "\"phase\": \"([a-z-]+)\"").Select(match => match.Groups[1].Value);
-        Assert.Equal(["firewall-rules"], phases.Distinct());
+        Assert.Equal(["firewall-rules", "access"], phases.Distinct());
     }
 
     private static async Task ImportWithoutNotesAsync(HandMadeCluster cluster)

@@ -128,7 +128,9 @@ public sealed class SpecValidatorTests
     [Fact]
     public async Task A_Service_in_front_of_an_RPC_on_loopback_gets_a_warning()
     {
-        using var folder = new CommandFolder(Spec + "    rpcService: true\npolicies: {hostFirewall: false}");
+        using var folder = new CommandFolder(
+            Spec.Replace("8030}", "8030, hostFirewall: false}", StringComparison.Ordinal) + "    rpcService: true"
+        );
 
         Assert.Contains("connections to its Service are refused", (await folder.Run("validate")).Error, StringComparison.Ordinal);
     }
