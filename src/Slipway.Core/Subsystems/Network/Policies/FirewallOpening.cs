@@ -26,8 +26,8 @@ internal sealed record FirewallOpening(
     /// <summary>False if Talos would reject the rule's ports or sources.</summary>
     public bool IsValid { get; private init; }
 
-    /// <summary>Returns the name of a rule into which the given rules are merged.</summary>
-    public static string JoinNames(IEnumerable<string> names) => string.Join('+', names);
+    /// <summary>Returns the name of a rule into which the given rules are merged. An imported rule may be merged already.</summary>
+    public static string JoinNames(IEnumerable<string> names) => string.Join('+', names.SelectMany(SplitNames).Distinct());
 
     public static string[] SplitNames(string name) => name.Split('+');
 
