@@ -358,7 +358,7 @@ public sealed partial class ClusterImportTests
     private static (ClusterSpec Spec, LiveCluster Living) Create(string talos, string nodes = "", bool hasFirewall = true)
     {
         var text = Spec.Replace("TALOS", talos, StringComparison.Ordinal) + nodes;
-        text = hasFirewall ? text : text.Replace("audit: false", "audit: true, hostFirewall: false", StringComparison.Ordinal);
+        text = hasFirewall ? text : text.Replace("audit: false", "audit: true\n  hostFirewall: false", StringComparison.Ordinal);
         return CreateFrom(text, "eth0", "");
     }
 

@@ -121,14 +121,14 @@ public sealed class ValidatorManifestTests
     }
 
     [Fact]
-    public void Its_RPC_listens_to_others_only_when_policies_keep_strangers_away()
+    public void Its_RPC_listens_to_others_only_behind_Talos_firewall()
     {
         var (spec, node) = SampleValidator.Cluster(node => node);
         const string open = "--rpc-bind-address=0.0.0.0";
         spec = spec with { Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] } };
 
-        Assert.DoesNotContain(open, Arguments(spec));
-        Assert.DoesNotContain(open, Arguments(spec with { Policies = spec.Policies with { Audit = false, Enabled = false } }));
+        Assert.Contains(open, Arguments(spec));
+        Assert.Contains(open, Arguments(spec with { Policies = spec.Policies with { Audit = false, Enabled = false } }));
         Assert.DoesNotContain(open, Arguments(spec with { Policies = spec.Policies with { Audit = false, HostFirewall = false } }));
         Assert.Contains(open, Arguments(spec with { Policies = spec.Policies with { Audit = false } }));
         Assert.Equal("--entrypoint=e:8001", Arguments(spec)[^1]);
