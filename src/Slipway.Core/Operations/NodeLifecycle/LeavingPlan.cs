@@ -55,7 +55,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 [.. state.RegisteredNode?.InternalAddresses ?? [], .. state.EtcdMember?.PeerAddresses ?? []],
                 false
             );
-        return [.. MemberAddresses.Combine(recorded.Append(new LiveMembers(before, observed).FindAddresses(inSpec))).Nodes];
+        var known = MemberAddresses.Combine(recorded.Append(new LiveMembers(before, observed).FindAddresses(inSpec)));
+        // After an interrupted run, the address of a departed machine may be known only as a vacant one.
+        return [.. known.Nodes.Union(observed.Cluster.VacantAddresses)];
     }
 
     /// <summary>The validator nodes whose old machine an operator must have powered off. The plan warns about each.</summary>
