@@ -82,7 +82,7 @@ public sealed class BuiltInstallerTests
         foreach (
             var profile in (string[][])
                 [
-                    [],
+                    ["--profile", "none"],
                     ["--profile", "agave"],
                 ]
         )
