@@ -72,8 +72,9 @@ public sealed class CompanionTests
         Assert.Contains("gpu1 does not run Talos", said, StringComparison.Ordinal);
         Assert.DoesNotContain("node remove", said, StringComparison.Ordinal);
 
-        var closed = await user.RunAsync("sed -i 's/^policies:/&\\n  hostFirewall: true/' cluster.yaml; slipway up --yes || test $? = 7");
-        Assert.Contains("gpu1 does not run Talos, so the spec cannot list it: open its ports", closed, StringComparison.Ordinal);
+        await user.RunAsync("sed -i 's/^policies:/&\\n  hostFirewall: true/' cluster.yaml; slipway up --yes");
+        var config = await user.RunAsync($"talosctl -n {user.Worker} get machineconfig -o yaml");
+        Assert.Contains("127.0.0.90/32", config, StringComparison.Ordinal);
     }
 
     [Fact]
