@@ -68,12 +68,15 @@ internal static class Cidrs
     public static string? Single(string text) =>
         IPAddress.TryParse(text.Split('/')[0], out var address) ? $"{address}/{Bits(address)}" : null;
 
+    /// <summary>True for a CIDR in canonical form that has only one address.</summary>
+    public static bool IsSingle(string range) => Single(range) == range;
+
     /// <summary>Returns a key that sorts addresses numerically, IPv4 first, and DNS names alphabetically.</summary>
     public static string SortKey(string address) =>
         IPAddress.TryParse(address, out var parsed) ? Convert.ToHexString(parsed.MapToIPv6().GetAddressBytes()) : address;
 
     /// <summary>Returns a key that sorts the sources of a firewall rule: networks keep their order, and single addresses follow.</summary>
-    public static string SourceSortKey(string range) => Single(range) == range ? SortKey(range.Split('/')[0]) : "";
+    public static string SourceSortKey(string range) => IsSingle(range) ? SortKey(range.Split('/')[0]) : "";
 
-    private static int Bits(IPAddress address) => address.GetAddressBytes().Length * 8;
+    public static int Bits(IPAddress address) => address.GetAddressBytes().Length * 8;
 }

@@ -104,6 +104,17 @@ public sealed record NodeSpec
     public string? MaintenanceFingerprint { get; init; }
 
     public IReadOnlyList<PatchRef> Patches { get; init; } = [];
+
+    /// <summary>Returns an entry that matches whichever machine responds at the address.</summary>
+    internal NodeSpec ForAnyMachineAt(string address) =>
+        this with
+        {
+            Name = address,
+            Address = address,
+            Identity = new(),
+            MaintenanceFingerprint = null,
+            MaintenanceAddress = null,
+        };
 }
 
 /// <summary>

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Schema;
 using Slipway.MachineConfig.Yaml;
@@ -57,6 +59,23 @@ public static class MachineConfigText
         }
 
         return documents;
+    }
+
+    /// <summary>Returns the text of the documents that contain one of the words. A large config takes far longer to parse.</summary>
+    internal static string SelectDocuments(string text, params string[] words)
+    {
+        const string Separator = "\n---";
+        var selected = new StringBuilder();
+        var search = SearchValues.Create(words, StringComparison.Ordinal);
+        foreach (var range in text.AsSpan().Split(Separator))
+        {
+            if (text.AsSpan(range).ContainsAny(search))
+            {
+                selected.Append(range.Start.Value == 0 ? "" : Separator).Append(text.AsSpan(range));
+            }
+        }
+
+        return selected.ToString();
     }
 
     /// <summary>Writes all documents as one text, indented by four spaces as Talos does.</summary>

@@ -32,6 +32,12 @@ public sealed class LiveReachCommandsTests
         Assert.Contains("203.0.113.9, 10250/tcp: audited", kubelet, StringComparison.Ordinal);
         Assert.DoesNotContain("firewall drops", kubelet, StringComparison.Ordinal);
 
+        lab.Lab.Host.Machines[1].Shutdown();
+        var partial = await lab.Lab.SlipwayAsync("policy", "simulate", "--live", "--from", "203.0.113.9", "--to", "w1", "--port", "10250");
+
+        Assert.Equal(5, partial.ExitCode);
+        Assert.Contains("unknown", partial.Out, StringComparison.Ordinal);
+
         // The output is one line, wherever the program wrapped it.
         async Task<string> RunAsync(params string[] args)
         {

@@ -10,7 +10,7 @@ internal sealed record FlowSelection(IReadOnlyList<FlowOrigin> Sources, IReadOnl
 
     /// <summary>The source address, if only one is selected.</summary>
     public IPAddress? OnlyAddress =>
-        Sources is [{ Networks: [var only], Node: null }] && Cidrs.Single($"{only}") == $"{only}" ? only.BaseAddress : null;
+        Sources is [{ Networks: [var only], Node: null }] && Cidrs.IsSingle($"{only}") ? only.BaseAddress : null;
 
     public bool Matches(Flow flow) =>
         (Sources.Count == 0 || Sources.Any(source => source.Matches(flow))) && (Ports.Count == 0 || Ports.Any(port => IsOn(flow, port)));

@@ -1,5 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
+using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Refusals;
 
@@ -12,6 +13,7 @@ internal static class FirewallRefusals
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
         var members = new LiveMembers(desired, observed);
+        var chains = new FirewallCache(desired.Spec);
         foreach (var node in desired.NodesInScope.Where(node => desired.Configs.ContainsKey(node.Name)))
         {
             if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
@@ -20,14 +22,12 @@ internal static class FirewallRefusals
             }
 
             var config = members.Complete(node);
-            var active = seen.ActiveConfig ?? seen.Config;
-            if (active is not null && FirewallConfig.Read(active).HasSameRules(config))
+            if (seen.RunningConfig is { } running && FirewallConfig.Read(running).HasSameRules(config))
             {
                 continue;
             }
 
-            var wanted = FirewallChain.Read(desired.Spec, config.Text);
-            var live = active is null ? new FirewallChain(Blocks: false, []) : FirewallChain.Read(desired.Spec, active);
+            var (live, wanted) = (chains.Read(seen.RunningConfig), chains.Read(config.Text));
             if ((FindCutOff(desired.Spec, node, observed.Cluster, members, live, wanted) ?? FindWidened(node, live, wanted)) is { } refusal)
             {
                 yield return refusal;
@@ -79,12 +79,15 @@ internal static class FirewallRefusals
     }
 
     /// <summary>Finds two of the user's rules that intersect on the node now, and would add up afterwards.</summary>
-    private static ChangeRefusal? FindWidened(NodeSpec node, FirewallChain live, FirewallChain wanted) =>
-        (
-            from rule in live.Blocks ? [] : live.Rules.Where(rule => !rule.IsSlipways)
-            from other in live.Rules.Where(other => !other.IsSlipways && other != rule)
-            from port in rule.Ports.Concat(other.Ports).Select(range => range.From)
-            where HasRule(live, rule, port) && HasRule(live, other, port) && HasRule(wanted, rule, port) && HasRule(wanted, other, port)
+    private static ChangeRefusal? FindWidened(NodeSpec node, FirewallChain live, FirewallChain wanted)
+    {
+        // Under the default action block, the rules add up already.
+        var own = live.Blocks ? [] : live.Rules.Where(rule => !rule.IsSlipways).ToList();
+        var refusals =
+            from rule in own
+            from other in own
+            where other != rule
+            from port in ListSharedPorts(rule, other, wanted)
             from subnet in rule.Subnets
             where !other.Admits(subnet) && wanted.Admits(rule.Protocol, port, candidate => candidate.Admits(subnet))
             select new ChangeRefusal(
@@ -93,8 +96,16 @@ internal static class FirewallRefusals
                 "one NetworkRuleConfig for each port",
                 "two rules, which now admit only the sources that both list",
                 "change the ports of these rules so that they do not overlap"
-            )
-        ).FirstOrDefault();
+            );
+        return refusals.FirstOrDefault();
+    }
+
+    /// <summary>Lists the first port of each range that both rules cover, now and in the wanted firewall.</summary>
+    private static IEnumerable<int> ListSharedPorts(FirewallOpening rule, FirewallOpening other, FirewallChain wanted) =>
+        from port in rule.Ranges.Concat(other.Ranges).Select(range => range.First)
+        where rule.Concerns(other.Protocol, port) && other.Concerns(rule.Protocol, port)
+        where HasRule(wanted, rule, port) && HasRule(wanted, other, port)
+        select port;
 
     private static bool HasRule(FirewallChain chain, FirewallOpening rule, int port) =>
         chain.Rules.Any(other => other.Concerns(rule.Protocol, port) && FirewallOpening.SplitNames(other.Name).Contains(rule.Name));

@@ -98,6 +98,9 @@ public sealed record NodeObservation
     /// </summary>
     public Sensitive? ActiveConfig { get; init; }
 
+    /// <summary>The config that is in effect now.</summary>
+    internal Sensitive? RunningConfig => ActiveConfig ?? Config;
+
     public string? BootId { get; init; }
 
     /// <summary>The booted image; null if the machine has no Talos on disk, or if only the node's stage was queried.</summary>

@@ -14,7 +14,7 @@ internal static class PendingVolumes
     /// <summary>Returns the volumes that are new to a running node, and those that none of its disks holds.</summary>
     public static IReadOnlyList<ConfigVolume> ForChange(NodeObservation seen, Sensitive? config, bool reboots)
     {
-        var active = ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config).ToList();
+        var active = ConfigVolume.OnDisks(seen.RunningConfig).ToList();
         var wanted = ConfigVolume.OnDisks(config).ToList();
         if (!reboots && active.ToHashSet().SetEquals(wanted))
         {

@@ -173,7 +173,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
         // Never make the XDP filter drop more packets. An operator may have run 'slipway xdp mode observe' while the Kubernetes API was
         // down, and the daemon would have no record of that.
-        var live = seen.ActiveConfig ?? seen.Config;
+        var live = seen.RunningConfig;
         if (IsConfig(action) && live is not null && FilterSettings.DropsMore(wanted, live))
         {
             return "the filter would begin to drop packets";

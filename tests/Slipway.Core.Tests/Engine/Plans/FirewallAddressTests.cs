@@ -187,6 +187,21 @@ public sealed class FirewallAddressTests
         );
     }
 
+    [Fact]
+    public void An_own_rule_that_cuts_off_a_node_is_refused()
+    {
+        const string Rule = """
+            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: health, portSelector: {ports: [4240], protocol: tcp},
+             ingress: [{subnet: 10.0.0.0/25}]}
+            """;
+        var open = s_spec with { Policies = s_spec.Policies with { HostFirewall = false } };
+        var seen = Register(Desired(open with { Nodes = [.. open.Nodes, s_joining with { Address = "10.0.9.9" }] }));
+
+        var refusal = FirewallRefusals.Find(Desired(open, Rule), seen).First();
+
+        Assert.StartsWith("Talos' firewall would close port 4240 to cp2 (10.0.9.9)", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static bool Admits(Sensitive config, int port, string address) =>
         FirewallChain.Read(s_spec, config).Admits("tcp", port, Cidrs.Single(address)!);
 

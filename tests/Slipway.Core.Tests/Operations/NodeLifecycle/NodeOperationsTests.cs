@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Journal;
@@ -7,9 +8,11 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Tests.Engine.Plans;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.Testing.Clusters;
 using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Core.Tests.Operations.NodeLifecycle;
@@ -261,6 +264,26 @@ public sealed class NodeOperationsTests : RunTestBase
     }
 
     [Fact]
+    public async Task A_second_plan_of_a_replacement_starts_from_the_spec_that_the_first_run_wrote()
+    {
+        Worker.IsDead = true;
+        var source = CreateSource();
+        Directory.CreateDirectory(Fake.Folder.Path);
+        File.WriteAllText(source.Path!, source.Text);
+        var replace = NodeOperations.Replace(source, "w1", SpareAddress);
+        var first = await ProposeAsync(replace);
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var writeSpec = first.Phases.All.Single(phase => phase.Id == LeavingRun.SpecId).Create(Fake.Context(journal));
+        await writeSpec.ApplyAsync([.. first.Plan.Actions.Where(action => action.Phase == LeavingRun.SpecId)], Cancel);
+        _spare.Config = Worker.Config;
+
+        var second = await ProposeAsync(replace);
+
+        Assert.DoesNotContain(second.Plan.Actions, action => action.Phase == LeavingRun.SpecId);
+        Assert.Equal(SpareAddress, second.Desired?.Spec.Nodes.Single(node => node.Name == "w1").Address);
+    }
+
+    [Fact]
     public async Task Without_etcd_a_control_plane_is_replaced_only_in_the_spec()
     {
         _spare.Spec = _spare.Spec with { Name = "cp2" };
@@ -295,6 +318,34 @@ public sealed class NodeOperationsTests : RunTestBase
         );
 
         Assert.Equal((FailureReason.WrongNode, "w1"), (error.Reason, error.Node));
+    }
+
+    [Theory]
+    [InlineData("unreachable", true)]
+    [InlineData("blank", true)]
+    [InlineData("runs in the cluster", false)]
+    public async Task An_admitted_address_is_vacant_unless_a_machine_of_the_cluster_responds_there(string machine, bool isVacant)
+    {
+        var withSpare = FirewallSpecs.Desired(
+            Spec with
+            {
+                Nodes = [.. Spec.Nodes, Worker.Spec with { Name = "w9", Address = SpareAddress }],
+            }
+        );
+        Fake.Desired = FirewallSpecs.Desired(Spec);
+        _spare.IsDead = machine == "unreachable";
+        _spare.Config = machine == "blank" ? null : withSpare.Configs["w9"];
+        var run = CreateContext();
+        foreach (var node in Spec.Nodes)
+        {
+            run.Facts.Nodes[node.Name] = Sample.Converged(withSpare).Nodes[node.Name] with { Links = [Subjects.Nic("eth0", null, 1500)] };
+        }
+
+        run.Facts.Cluster = run.Facts.Cluster with { Nodes = [] };
+
+        await VacantAddressFacts.For(run).ObserveAsync(Cancel);
+
+        Assert.Equal(isVacant ? [$"{SpareAddress}/32"] : [], run.Facts.Cluster.VacantAddresses);
     }
 
     private void Edit(string name, Func<NodeSpec, NodeSpec> edit) =>

@@ -47,7 +47,7 @@ internal static class NetworkChecksum
         var nics = node
             .Links.Where(link => link is { IsPhysical: true, Up: true })
             .Select(nic => $"{nic.Name} {nic.Driver} {nic.SpeedMbit} {nic.Mtu}");
-        return (node.ActiveConfig ?? node.Config) is { } config
+        return node.RunningConfig is { } config
             ? $"{node.Uuid} {node.Talos} {string.Join(',', nics.Order(StringComparer.Ordinal))} {config.Reveal()}"
             : null;
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
+using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Refusals.Effects;
@@ -17,6 +18,8 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
     private const int TalosApi = 50000;
 
     private const int MaxNamed = 5;
+
+    private readonly FirewallCache _chains = new(desired.Spec);
 
     public static LockoutCheck For(RunContext run, NodeSpec? wiped = null) =>
         new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock, wiped);
@@ -71,16 +74,16 @@ internal sealed class LockoutCheck(ITalosFleet fleet, DesiredState desired, IFac
 
         var config = members.Complete(node);
         var isFirstConfig = seen.Mode == NodeMode.Maintenance || node.Name == wiped?.Name;
-        var running = isFirstConfig ? null : seen.ActiveConfig ?? seen.Config;
+        var running = isFirstConfig ? null : seen.RunningConfig;
         if (!isFirstConfig && (seen.Endpoint is not null || running is null || FirewallConfig.Read(running).HasSameRules(config)))
         {
             return null;
         }
 
-        var wanted = FirewallChain.Read(desired.Spec, config.Text);
+        var wanted = _chains.Read(config.Text);
         return wanted.Admits("tcp", TalosApi, "0.0.0.0/0") && wanted.Admits("tcp", TalosApi, "::/0")
             ? null
-            : new(node, running is null ? new FirewallChain(Blocks: false, []) : FirewallChain.Read(desired.Spec, running), wanted);
+            : new(node, _chains.Read(running), wanted);
     }
 
     /// <summary>

@@ -17,7 +17,26 @@ internal sealed class NodeReplacement(
     IReadOnlyList<string> fingerprints
 )
 {
+    /// <summary>The spec that the last proposal writes; null before the first one.</summary>
+    private Draft? _proposed;
+
+    /// <summary>The same command on the written spec; null until a run has written it.</summary>
+    private NodeReplacement? _repeated;
+
+    /// <summary>If a run has written the spec and then stopped for a new plan, plans as if the command had been repeated.</summary>
     public async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
+    {
+        if (_proposed is not { } draft || (_repeated is null && !source.IsSavedAs(draft.Text)))
+        {
+            return await ProposeFromSourceAsync(readOnly, cancellationToken);
+        }
+
+        _repeated ??= new(source with { Text = draft.Text }, name, givenAddress, switchedOff, fingerprints);
+        var proposal = await _repeated.ProposeAsync(readOnly.For(draft.Wanted), cancellationToken);
+        return proposal with { Desired = proposal.Desired ?? draft.Wanted };
+    }
+
+    private async Task<Proposal> ProposeFromSourceAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
         var node = OperationInput.FindNode(readOnly, name);
         var old = await readOnly.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
@@ -33,7 +52,7 @@ internal sealed class NodeReplacement(
         var draft = await PutMachineInSpecAsync(readOnly.Desired.Spec, node, machine);
         var network = draft.Wanted.Spec.NetworkOf(FindSuccessor(draft.Wanted.Spec));
         DataGuard.ThrowIfRefused(ReplacementRefusals.Find(node, network, machine.FinalAddress, machine.Seen), DataGuard.NothingChanged);
-        draft = await MoveEndpointIfLostAsync(readOnly, node, machine, draft, cancellationToken);
+        _proposed = draft = await MoveEndpointIfLostAsync(readOnly, node, machine, draft, cancellationToken);
 
         var departure = Departure.ForReplacement(FindSuccessor(source.Read(draft.Text))) with { ResumedTargets = resumedTargets };
         var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(draft.Text, draft.Summary));
@@ -63,14 +82,7 @@ internal sealed class NodeReplacement(
     )
     {
         var address = givenAddress ?? old.Lease ?? node.Address;
-        var anyMachine = node with
-        {
-            Name = address,
-            Address = address,
-            Identity = new NodeIdentity(),
-            MaintenanceFingerprint = null,
-            MaintenanceAddress = null,
-        };
+        var anyMachine = node.ForAnyMachineAt(address);
         var seen = await readOnly.Ports.Fleet.Node(anyMachine).ObserveAsync(ObservationDepth.Full, cancellationToken);
         if (seen.Mode == NodeMode.Unreachable && old.Mode != NodeMode.Configured)
         {

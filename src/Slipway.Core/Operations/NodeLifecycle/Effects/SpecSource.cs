@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Files;
 using Slipway.Core.Leaving.Effects;
 
 namespace Slipway.Core.Operating;
@@ -16,6 +17,9 @@ public sealed record SpecSource(string File, string? Path, string Text, Func<Clu
         var result = SpecReader.Read(File, text);
         return result.Spec ?? throw new BadInputException(result.Findings);
     }
+
+    /// <summary>True if the file has this text now.</summary>
+    internal bool IsSavedAs(string text) => System.IO.File.Exists(Path) && RegularFile.ReadText(Path) == text;
 
     /// <returns>Null when there is no new text, or no file to write it to.</returns>
     internal SpecEdit? Edit(string? text, string summary) => Path is null || text is null ? null : new(Path, Text, text, summary);

@@ -297,9 +297,7 @@ public sealed record ClusterStatus
             Bootstrapped = EtcdBootstrap.HasHappened(desired.Spec, observed) != false,
             PoliciesPresent = observed.Cluster.Objects.Keys.Count(PolicySet.IsPolicy),
             PoliciesWanted = desired.Policies.Count(manifest => PolicySet.IsPolicy(manifest.Id)),
-            AuditsPolicies = observed.Cluster.DeployedRelease is { } deployed
-                ? CiliumPlanner.IsAudit(deployed.Values) || observed.Cluster.SwitchedToAudit.Count > 0
-                : null,
+            AuditsPolicies = observed.Cluster.DeployedRelease is null ? null : Policies.SuspendedPolicies.IsAudit(observed.Cluster),
             SuspendedPolicies = Policies.SuspendedPolicies.Find(observed.Cluster),
             Pending = pending with
             {

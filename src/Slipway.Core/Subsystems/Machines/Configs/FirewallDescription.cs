@@ -1,3 +1,5 @@
+using Slipway.Core.Policies.Simulation;
+
 namespace Slipway.Core.Configs;
 
 /// <summary>Describes the changes to Talos' firewall in a plan.</summary>
@@ -9,6 +11,7 @@ internal static class FirewallDescription
     public static IEnumerable<PlannedAction> AddTo(DesiredState desired, ObservedState observed, IEnumerable<PlannedAction> actions)
     {
         var members = new LiveMembers(desired, observed);
+        var chains = new FirewallCache(desired.Spec);
         var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var action in actions)
         {
@@ -26,8 +29,8 @@ internal static class FirewallDescription
         {
             var spec = desired.Spec;
             var seen = observed.Nodes[name];
-            var chain = FirewallChain.Read(spec, members.Complete(spec.Nodes.First(node => node.Name == name)).Text);
-            var previous = (seen.ActiveConfig ?? seen.Config) is { } config ? FirewallChain.Read(spec, config) : null;
+            var chain = chains.Read(members.Complete(spec.Nodes.First(node => node.Name == name)).Text);
+            var previous = seen.RunningConfig is { } config ? chains.Read(config) : null;
             if (!chain.IsOn && previous is null)
             {
                 return null;

@@ -28,7 +28,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     /// <summary>Determines the network to keep. It uses the node's running config, because the spec may have untested changes.</summary>
     public static KeptNetwork Find(NodeSpec node, NodeObservation? seen)
     {
-        if (seen is not { Mode: NodeMode.Configured } || (seen.ActiveConfig ?? seen.Config) is not { } config)
+        if (seen is not { Mode: NodeMode.Configured } || seen.RunningConfig is not { } config)
         {
             return None;
         }

@@ -38,17 +38,17 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
     public FirewallConfig CompleteWithoutVacant(NodeSpec node) =>
         Complete(node, FindUnexplained(node).Where(range => !observed.Cluster.VacantAddresses.Contains(range)));
 
-    public NodeSubnets ChooseSubnets(NodeSpec node) =>
-        observed.Nodes.GetValueOrDefault(node.Name) is { } seen
-            ? NodeSubnets.Choose(
-                desired.Spec,
-                node,
-                seen,
-                FirewallConfig.Read(desired.Configs[node.Name]).Settings,
-                ReadLive(node)?.Settings,
-                seen.Mode == NodeMode.Maintenance ? FindPeerSettings() : null
-            )
-            : NodeSubnets.None;
+    public NodeSubnets ChooseSubnets(NodeSpec node)
+    {
+        if (observed.Nodes.GetValueOrDefault(node.Name) is not { } seen)
+        {
+            return NodeSubnets.None;
+        }
+
+        var peer = seen.Mode == NodeMode.Maintenance ? FindPeerSettings() : null;
+        var rendered = FirewallConfig.Read(desired.Configs[node.Name]).Settings;
+        return new SubnetChoice(desired.Spec, node, seen, ReadLive(node)?.Settings, peer).Choose(rendered);
+    }
 
     /// <summary>
     /// Returns the single addresses that the node admits as members, although no known machine has them. They stay until they are seen to
@@ -75,7 +75,7 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
     /// <summary>Returns an address with the name of its node, if that is known.</summary>
     public string Name(string range)
     {
-        var address = Cidrs.Single(range) == range ? range.Split('/')[0] : range;
+        var address = Cidrs.IsSingle(range) ? range.Split('/')[0] : range;
         var node = desired.Spec.Nodes.FirstOrDefault(node => FindAddresses([node]).Nodes.Contains(range))?.Name
             ?? observed.Cluster.Nodes?.FirstOrDefault(node => node.InternalAddresses.Contains(address))?.Name;
         return node is null ? address : $"{node} ({address})";
@@ -118,9 +118,7 @@ internal sealed class LiveMembers(DesiredState desired, ObservedState observed)
             .FirstOrDefault(settings => settings?.KubeletSubnets.Count > 0);
 
     private FirewallConfig? ReadLive(NodeSpec node) =>
-        observed.Nodes.GetValueOrDefault(node.Name) is { } seen && (seen.ActiveConfig ?? seen.Config) is { } config
-            ? FirewallConfig.Read(config)
-            : null;
+        observed.Nodes.GetValueOrDefault(node.Name)?.RunningConfig is { } config ? FirewallConfig.Read(config) : null;
 
     /// <summary>Returns the observation of the node's own machine; null if it did not respond.</summary>
     private NodeObservation? Observe(NodeSpec node) =>

@@ -1,6 +1,4 @@
-using System.Net;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Doctor;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs;
@@ -18,61 +16,6 @@ internal sealed record NodeSubnets(IReadOnlyList<string> Kubelet, IReadOnlyList<
     public static NodeSubnets None { get; } = new([], []);
 
     public bool IsEmpty => Kubelet.Count == 0 && Etcd.Count == 0;
-
-    /// <param name="rendered">The settings of the config that the spec renders.</param>
-    /// <param name="live">The settings of the node's config; null for a blank machine.</param>
-    /// <param name="peer">For a blank machine, the settings of a running node, whose subnets the machine joins if it can.</param>
-    public static NodeSubnets Choose(
-        ClusterSpec spec,
-        NodeSpec node,
-        NodeObservation seen,
-        NetworkSettings rendered,
-        NetworkSettings? live,
-        NetworkSettings? peer
-    )
-    {
-        var after = LiveNetwork.WithLeases(spec.NetworkOf(node), seen, node.Address);
-        var now = live is null ? after : LiveNetwork.Read(seen, NodeDetail.Nothing, live, node.Address);
-        var kubelet = rendered.KubeletSubnets.Count > 0 ? [] : Keep(live?.KubeletSubnets) ?? FindKubeletSubnets();
-        var etcd = rendered.EtcdSubnets.Count > 0 || !rendered.IsControlPlane ? [] : Keep(live?.EtcdSubnets) ?? FindEtcdSubnets();
-        return new(kubelet, etcd);
-
-        // The subnets of the live config stay for as long as they select an address.
-        IReadOnlyList<string>? Keep(IReadOnlyList<string>? subnets) =>
-            subnets is [var first, ..] && after.Filter([first]).Count > 0 ? subnets : null;
-
-        IEnumerable<IPAddress> Join(IReadOnlyList<string>? subnets) => subnets is [_, ..] ? after.Filter(subnets) : [];
-
-        IReadOnlyList<string> FindKubeletSubnets()
-        {
-            var used = ListSubnets([.. Join(peer?.KubeletSubnets), .. now.KubeletAddresses, .. after.KubeletAddresses]).ToList();
-            var families = rendered.ServiceCidrs.Select(NetworkSettings.WholeFamily);
-            return used.Count == 0
-                ? []
-                : [.. families.Select(all => used.Find(subnet => NetworkSettings.WholeFamily(subnet) == all) ?? all)];
-        }
-
-        // etcd advertises all its addresses in the subnet, so an endpoint that may move between the nodes is excluded.
-        IReadOnlyList<string> FindEtcdSubnets() =>
-            ListSubnets([.. Join(peer?.EtcdSubnets), .. Join(peer?.KubeletSubnets), .. now.EtcdAddresses, .. after.EtcdAddresses])
-                .FirstOrDefault() switch
-            {
-                null => [],
-                var subnet when spec.FindForeignEndpoint() is { } endpoint && IPNetwork.Parse(subnet).Contains(endpoint) =>
-                [
-                    subnet,
-                    $"!{Cidrs.Single($"{endpoint}")}",
-                ],
-                var subnet => [subnet],
-            };
-
-        // Skips the addresses that the node loses with its new config.
-        IEnumerable<string> ListSubnets(IEnumerable<IPAddress> addresses) =>
-            from address in TalosFirewall.IsOn(spec) ? addresses.Except(after.VirtualIps) : []
-            from own in after.LinkWith(address)?.Addresses ?? []
-            where own.Address.Equals(address)
-            select $"{own.Network}";
-    }
 
     /// <summary>Returns the subnets that a config with these settings does not choose yet.</summary>
     public NodeSubnets FindMissing(NetworkSettings settings) =>

@@ -18,7 +18,7 @@ internal static class UserVolumes
     }
 
     /// <summary>Lists the volume names in the node's active config.</summary>
-    public static IReadOnlyList<string> Names(NodeObservation? seen) => [.. Read(seen?.ActiveConfig ?? seen?.Config).Keys];
+    public static IReadOnlyList<string> Names(NodeObservation? seen) => [.. Read(seen?.RunningConfig).Keys];
 
     /// <summary>Asks the operator to name the disk of a volume in the spec.</summary>
     public static ManualStep.EditSpec SetDisk(string node, string volume, string? serial = null) => new(node, $"disks.{volume}", serial);

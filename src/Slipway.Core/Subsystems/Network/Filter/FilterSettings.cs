@@ -18,7 +18,7 @@ public static partial class FilterSettings
     /// <summary>The summary of the action or step that starts a stopped agent.</summary>
     internal const string Start = "start the filter's agent, which was stopped";
 
-    public static bool AreIn(Sensitive config) => MayBeIn(config) && Parse(config).Exists(document => document.Label == Document);
+    public static bool AreIn(Sensitive config) => ParseSettings(config).Exists(document => document.Label == Document);
 
     /// <summary>
     /// Returns the live config with its filter settings replaced by those of the desired config; null if either config has no filter
@@ -145,7 +145,7 @@ public static partial class FilterSettings
     internal static bool AreChangedBy(IEnumerable<ConfigChange> changes) => changes.Any(change => change.Document == Document);
 
     /// <summary>Reads the filter mode; null if the config does not contain the agent's file.</summary>
-    internal static FilterMode? ReadMode(Sensitive config) => MayBeIn(config) ? ReadMode(Parse(config)) : null;
+    internal static FilterMode? ReadMode(Sensitive config) => ReadMode(ParseSettings(config));
 
     /// <inheritdoc cref="ReadMode(Sensitive)"/>
     internal static FilterMode? ReadMode(IEnumerable<ConfigDocument> documents)
@@ -171,7 +171,8 @@ public static partial class FilterSettings
     /// </summary>
     internal static bool DropsMore(Sensitive wanted, Sensitive live) => Rank(wanted) > Rank(live);
 
-    private static bool DropsWithoutStake(Sensitive config) => Rank(config) > 0 && !StakeKey().IsMatch(FindFile(Parse(config))!.Value!);
+    private static bool DropsWithoutStake(Sensitive config) =>
+        Rank(config) > 0 && !StakeKey().IsMatch(FindFile(ParseSettings(config))!.Value!);
 
     private static Sensitive Replace(Sensitive config, List<ConfigDocument> settings) =>
         new(MachineConfigText.Write([.. Parse(config).Where(document => document.Label != Document), .. settings]));
@@ -184,8 +185,9 @@ public static partial class FilterSettings
             _ => 0,
         };
 
-    /// <summary>A cheap text search, so that the daemon does not have to parse every config on every check.</summary>
-    private static bool MayBeIn(Sensitive config) => config.Reveal().Contains(FilterExtension.Name, StringComparison.Ordinal);
+    /// <summary>Parses only the documents that may be the settings, because every plan asks about them several times.</summary>
+    private static List<ConfigDocument> ParseSettings(Sensitive config) =>
+        Parse(new(MachineConfigText.SelectDocuments(config.Reveal(), FilterExtension.Name)));
 
     // The mode is replaced in the text, so that the file stays byte-identical to the file that the spec renders with the new mode.
     [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]

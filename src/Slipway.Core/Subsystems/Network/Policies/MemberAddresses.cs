@@ -9,7 +9,7 @@ internal sealed record MemberAddresses(IReadOnlySet<string> Nodes, IReadOnlySet<
     public bool IsEmpty => Nodes.Count == 0 && ControlPlanes.Count == 0;
 
     /// <summary>These addresses without the networks among them.</summary>
-    public MemberAddresses SingleAddresses => Where(range => Cidrs.Single(range) == range);
+    public MemberAddresses SingleAddresses => Where(Cidrs.IsSingle);
 
     /// <summary>Returns the addresses that the spec gives these nodes. A virtual IP counts, because an IPv6 one becomes a source.</summary>
     public static MemberAddresses FromSpec(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>

@@ -147,7 +147,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, R
     /// reverted.
     /// </summary>
     private static bool IsActive(NodeObservation seen, Sensitive config) =>
-        (seen.ActiveConfig ?? seen.Config) is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
+        seen.RunningConfig is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
 
     /// <summary>Describes a link that does not have its new MTU yet; null if there is no such link.</summary>
     private static string? Shortfall(Sensitive config, NodeObservation seen)

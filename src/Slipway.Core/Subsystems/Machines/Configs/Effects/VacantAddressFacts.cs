@@ -32,14 +32,7 @@ internal sealed class VacantAddressFacts(ITalosFleet fleet, DesiredState desired
 
     private async Task<bool> IsVacantAsync(string address, CancellationToken cancellationToken)
     {
-        var machine = desired.Spec.Nodes[0] with
-        {
-            Name = address,
-            Address = address,
-            Identity = new NodeIdentity(),
-            MaintenanceFingerprint = null,
-            MaintenanceAddress = null,
-        };
+        var machine = desired.Spec.Nodes[0].ForAnyMachineAt(address);
         return (await fleet.Node(machine).ObserveAsync(ObservationDepth.Stage, cancellationToken)).Mode != NodeMode.Configured;
     }
 }

@@ -22,11 +22,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, Effect
     /// <exception cref="SlipwayException">The agent rejects the settings, or does not report them in time.</exception>
     public async Task AwaitAsync(NodeSpec node, NodeObservation before, Sensitive sent, CancellationToken cancellationToken)
     {
-        if (
-            !before.HasFilterExtension
-            || (before.ActiveConfig ?? before.Config) is not { } live
-            || FilterSettings.ReadMode(sent) is not { } mode
-        )
+        if (!before.HasFilterExtension || before.RunningConfig is not { } live || FilterSettings.ReadMode(sent) is not { } mode)
         {
             return;
         }

@@ -72,7 +72,7 @@ public sealed class FilterSettingsChange
 
             // Start from the active config. Starting from the saved config would activate staged changes, or be rejected because they need
             // a reboot.
-            if ((seen.ActiveConfig ?? seen.Config) is not { } live || change(node, seen with { Config = live }) is not { } config)
+            if (seen.RunningConfig is not { } live || change(node, seen with { Config = live }) is not { } config)
             {
                 continue;
             }

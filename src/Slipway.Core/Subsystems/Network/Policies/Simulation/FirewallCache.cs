@@ -1,4 +1,4 @@
-using System.Text;
+using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Policies.Simulation;
 
@@ -8,27 +8,12 @@ namespace Slipway.Core.Policies.Simulation;
 /// </summary>
 internal sealed class FirewallCache(ClusterSpec spec)
 {
-    private const string Separator = "\n---";
-
     private readonly Dictionary<string, FirewallChain> _chains = new(StringComparer.Ordinal);
 
-    public FirewallChain Read(Sensitive config)
+    /// <param name="config">Null for a machine without a config, which has no firewall.</param>
+    public FirewallChain Read(Sensitive? config)
     {
-        var all = config.Reveal().AsSpan();
-        var documents = new StringBuilder();
-        foreach (var range in all.Split(Separator))
-        {
-            var document = all[range];
-            if (
-                document.Contains("NetworkRuleConfig", StringComparison.Ordinal)
-                || document.Contains("NetworkDefaultActionConfig", StringComparison.Ordinal)
-            )
-            {
-                documents.Append(Separator).Append(range.Start.Value == 0 ? "\n" : "").Append(document);
-            }
-        }
-
-        var text = documents.ToString();
+        var text = MachineConfigText.SelectDocuments(config?.Reveal() ?? "", FirewallChain.RuleKind, FirewallChain.DefaultActionKind);
         if (!_chains.TryGetValue(text, out var chain))
         {
             chain = FirewallChain.Read(spec, new Sensitive(text));

@@ -31,8 +31,7 @@ internal sealed class LiveReach
         _chains = spec.Nodes.ToDictionary(
             node => node.Name,
             node =>
-                observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured } seen
-                && (seen.ActiveConfig ?? seen.Config) is { } config
+                observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured, RunningConfig: { } config }
                     ? _cache.Read(config)
                     : null
         );
@@ -209,13 +208,13 @@ internal sealed class LiveReach
             var address = start;
             while (NodeHosts.Contains(address))
             {
-                address = FindNextAddress(new IPNetwork(address, CountBits(address)));
+                address = FindNextAddress(new IPNetwork(address, Cidrs.Bits(address)));
             }
 
             yield return address;
         }
 
-        static bool IsHost(IPNetwork network) => network.PrefixLength == CountBits(network.BaseAddress);
+        static bool IsHost(IPNetwork network) => network.PrefixLength == Cidrs.Bits(network.BaseAddress);
     }
 
     private IEnumerable<IPNetwork> ListNetworks(IEnumerable<FirewallOpening> rules)
@@ -254,8 +253,6 @@ internal sealed class LiveReach
 
         return new IPAddress(bytes);
     }
-
-    private static int CountBits(IPAddress address) => address.GetAddressBytes().Length * 8;
 
     private static Transport ToTransport(InternalPort port) => port.Protocol == "tcp" ? Transport.Tcp : Transport.Udp;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Cli.Commands.Network;
 using Slipway.Cli.Filter;
+using Slipway.Cli.Input;
 using Slipway.Core.Filter;
 using Slipway.Core.Flows;
 using Slipway.Core.Policies.Simulation;
