@@ -76,9 +76,8 @@ public sealed class EnforcementTests
         Assert.Contains("w1: reachable with enforced policies", again.Error + again.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("was interrupted", again.Error, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
-        Assert.Contains("audit: true", await ReadSpecAsync(lab), StringComparison.Ordinal);
-        Assert.Equal("not-applicable", await JudgeNamesAsync(lab));
+        await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audit: true", StringComparison.Ordinal), Cancel);
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
 
         // Back to enforced policies: a rollback tries them on each node, too.
         var back = await lab.SlipwayAsync("rollback", "-f", "cluster.yaml", "--yes", "--progress", "plain");
@@ -95,6 +94,32 @@ public sealed class EnforcementTests
         await LeaveTrialRunningAsync(lab, "w1");
         Assert.Contains("cp1: restarting its Cilium agent", await EnforceAsync(lab, 0, "--yes"), StringComparison.Ordinal);
         Assert.Contains("No changes", await EnforceAsync(lab, 0, "--dry-run"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_policy_enforce_undoes_the_switch_and_it_applies_edits_that_reach_the_filter_too()
+    {
+        await using var lab = await Lab.StartAsync(options => options with { ControlPlanes = 1, Workers = 1, Filter = true }, Cancel);
+        await lab.ChangeSpecAsync(spec => spec + "\npolicies: {audit: false, gossip: 8000-8030}\n", Cancel);
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+
+        Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
+
+        Assert.Contains("No changes", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
+        Assert.Contains("audit: true", await ReadSpecAsync(lab), StringComparison.Ordinal);
+        Assert.Equal("not-applicable", await JudgeNamesAsync(lab));
+        Assert.NotEqual(0, (await lab.SlipwayAsync("rollback", "--dry-run")).ExitCode);
+
+        await lab.ChangeSpecAsync(spec => spec.Replace("gossip:", "denyCIDRs: [203.0.113.66], gossip:", StringComparison.Ordinal), Cancel);
+        Assert.Contains("ExtensionServiceConfig", await EnforceAsync(lab, 0, "--yes"), StringComparison.Ordinal);
+        Assert.Contains("No changes", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
+
+        // The switch applies no pending edit.
+        await lab.ChangeSpecAsync(spec => spec.Replace("denyCIDRs: [203.0.113.66], ", "", StringComparison.Ordinal), Cancel);
+        var audit = await lab.SlipwayAsync("policy", "audit", "--yes");
+        Assert.Equal(1, audit.ExitCode);
+        Assert.Contains("would no longer block 203.0.113.66", audit.Out, StringComparison.Ordinal);
+        Assert.Contains("slipway-deny-nodes", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,10 +33,11 @@ public sealed class LiveReachCommandsTests
         Assert.DoesNotContain("firewall drops", kubelet, StringComparison.Ordinal);
 
         lab.Lab.Host.Machines[1].Shutdown();
+        await lab.Lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
         var partial = await lab.Lab.SlipwayAsync("policy", "simulate", "--live", "--from", "203.0.113.9", "--to", "w1", "--port", "10250");
 
         Assert.Equal(5, partial.ExitCode);
-        Assert.Contains("unknown", partial.Out, StringComparison.Ordinal);
+        Assert.Contains("could not read w1", partial.Error, StringComparison.Ordinal);
 
         // The output is one line, wherever the program wrapped it.
         async Task<string> RunAsync(params string[] args)

@@ -61,7 +61,7 @@ internal sealed class PolicyAuditCommand()
                 break;
             case false:
                 context.Output.Warn(
-                    "the spec turns Talos' firewall off, so all ports are now open, including an RPC that listens on all addresses"
+                    "the spec turns Talos' firewall off. Without it, all ports are open, including an RPC that listens on all addresses"
                 );
                 break;
         }

@@ -171,7 +171,7 @@ internal static class EvidenceView
         {
             SuccessOutcome.Proven => ("✓", "green", Passed(report)),
             SuccessOutcome.NotMeasured => ("?", "yellow", "not measured"),
-            SuccessOutcome.NotSetUp when report.IsAudit && line.Id == "policies" => ("-", "grey", "audit mode: nothing is dropped"),
+            SuccessOutcome.NotSetUp when report.IsAudit && line.Id == "policies" => ("-", "grey", "audit mode: policies only log"),
             SuccessOutcome.NotSetUp when line.Id == "xdp" && report.FilterProofs.Any() => ("-", "grey", DescribeIdleFilter(report)),
             SuccessOutcome.NotSetUp => ("-", "grey", "not set up in this cluster"),
             _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),

@@ -27,6 +27,9 @@ public static class FormerFiles
     /// <summary>The file in a run's directory that names the unfinished run it resumed.</summary>
     private const string Continued = "continued-run";
 
+    /// <summary>The file that marks a run which another command undoes.</summary>
+    private const string NotOffered = "no-rollback";
+
     /// <param name="seen">The node before the first change.</param>
     internal static void KeepConfig(EffectRecorder effects, DesiredState desired, NodeObservation seen)
     {
@@ -90,6 +93,8 @@ public static class FormerFiles
         effects.Keep(Continued, Path.GetFileName(runFolder));
         Copy(effects, runFolder);
     }
+
+    internal static void ExcludeFromRollback(EffectRecorder effects) => effects.Keep(NotOffered, "");
 
     private static void Copy(EffectRecorder effects, string runFolder)
     {
@@ -166,6 +171,7 @@ public static class FormerFiles
     /// <summary>True if a run stored a previous state. The run that created a cluster has none.</summary>
     internal static bool CanUndo(string runFolder) =>
         Directory.Exists(Path.Combine(runFolder, FileJournal.FormerFolder))
+        && !File.Exists(Path.Combine(runFolder, NotOffered))
         && !Read(runFolder).IsEmpty
         && !JournalReader.HasEffect(runFolder, PhaseIds.Bootstrap);
 

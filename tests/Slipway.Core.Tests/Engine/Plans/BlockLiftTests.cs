@@ -23,6 +23,24 @@ public sealed class BlockLiftTests
         );
 
     [Fact]
+    public void A_pending_opening_is_left_to_up()
+    {
+        var open = new Dictionary<string, OpeningSpec>
+        {
+            ["draft"] = new() { Ports = ["8899/tcp"], From = ["203.0.113.0/24"] },
+        };
+
+        Assert.Equal(
+            "the spec's rules would open port 8899/tcp to 203.0.113.0/24",
+            FindObstacle(policies => policies with { Open = open })
+        );
+    }
+
+    [Fact]
+    public void A_pending_removal_from_the_deny_list_is_left_to_up() =>
+        Assert.Equal("the spec's rules would no longer block 198.18.0.0/24", FindObstacle(policies => policies with { DenyCidrs = [] }));
+
+    [Fact]
     public void A_pending_move_of_the_RPC_is_left_to_up() =>
         Assert.Equal(
             "the spec's rules would open the RPC port 8899 to anyone",
@@ -47,7 +65,7 @@ public sealed class BlockLiftTests
     {
         var node = s_enforced.Nodes[1];
         var audited = s_enforced with { Policies = change(s_enforced.Policies with { Audit = true }) };
-        return BlockLift.FindObstacle(audited, node, Read(s_enforced), Read(audited));
+        return BlockLift.FindObstacle(audited, node, Read(s_enforced), Read(audited), MemberAddresses.None);
 
         FirewallChain Read(ClusterSpec spec) => FirewallChain.Read(spec, new Sensitive(Render(spec, node, patches)));
     }

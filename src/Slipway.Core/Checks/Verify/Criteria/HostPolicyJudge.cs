@@ -12,7 +12,7 @@ internal static class HostPolicyJudge
     private const string Wait = "wait a minute and repeat; if it stays, 'kubectl -n kube-system logs ds/cilium -c cilium-agent' shows why";
 
     private const string Unselected =
-        "wait a minute and repeat; if it stays, no policy selects the node: check its labels with 'kubectl get nodes --show-labels'";
+        "run 'slipway up'; if it stays, no policy selects the node: check its labels with 'kubectl get nodes --show-labels'";
 
     /// <param name="audit">True if audit mode is expected.</param>
     /// <param name="wanted">The names of the policies that the agent must have loaded.</param>

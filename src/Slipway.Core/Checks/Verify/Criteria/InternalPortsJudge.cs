@@ -17,7 +17,13 @@ internal static class InternalPortsJudge
         }
 
         var nodes = desired.Spec.Nodes.IntersectBy(answers.Nodes.Select(node => node.Node), node => node.Name);
-        return Proof.Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, FindWanted(node)))));
+        var proofs = Proof
+            .Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, FindWanted(node)))))
+            .ToList();
+        // The criterion is not proven while the spec opens an internal port of any node.
+        return proofs.Exists(proof => proof.Outcome == EvidenceOutcome.NotApplicable)
+            ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven)
+            : proofs;
 
         Sensitive FindWanted(NodeSpec node) => answers.Members?.CompleteWithoutVacant(node).Text ?? desired.Configs[node.Name];
     }

@@ -7,6 +7,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Reporting;
+using Slipway.Core.Rollbacks.Effects;
 
 namespace Slipway.Core.Operating;
 
@@ -78,6 +79,12 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         {
             run.Log.Phase = PhaseIds.FirewallRules;
             stopped = stopped with { Problems = [.. stopped.Problems, .. await LiftBlockAsync(run, cancellationToken)] };
+            if (stopped.Nodes.Except(run.Desired.Spec.Nodes.Select(node => node.Name)).ToList() is [_, ..] others)
+            {
+                runner.Warn(
+                    $"Talos' firewall is unchanged, and may still block, on nodes that the spec lacks: {ShortList.Names(others, 5)}"
+                );
+            }
         }
 
         // Report that the run has finished, or the next run would treat it as interrupted.
@@ -108,6 +115,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         var nodes = spec.Policies.HostFirewall is null ? ValidatorNodes.Find(spec) : [];
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
         var changes = FirewallPlanner.ReplaceRules(run.Wanted, run.Facts.Snapshot()).ToDictionary(change => change.Node.Name);
+        var running = new LiveMembers(run.Wanted, run.Facts.Snapshot()).Running;
         var problems = await InParallel.SelectAsync(nodes, LiftAsync, cancellationToken);
         return nodes
             .Zip(problems)
@@ -132,13 +140,15 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
                 return null;
             }
 
-            if (BlockLift.FindObstacle(spec, node, live, FirewallChain.Read(spec, change.Config.Text)) is { } obstacle)
+            if (BlockLift.FindObstacle(spec, node, live, FirewallChain.Read(spec, change.Config.Text), running) is { } obstacle)
             {
                 return $"{obstacle}; review that with 'slipway plan', and run 'slipway up'";
             }
 
             return await EnforcementStop.FindProblemAsync(() =>
-                run.Effects.StepAsync(node.Name, change.Action.Summary, () => FirewallsPhase.ForRules(run).SendAsync(change, token))
+                run.Effects.StepAsync(node.Name, change.Action.Summary, () =>
+                    ConfigSender.For(run).SendAsync(node, change.Config.Text, NodeMode.Configured, ApplyMode.NoReboot, token)
+                )
             );
         }
     }
@@ -148,6 +158,10 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         try
         {
             await (runner with { Approver = new YesApprover(), CheckAdvice = null }).RunAsync(ProposeReleaseAsync, cancellationToken);
+        }
+        catch (SlipwayException error) when (error.IsBusy)
+        {
+            runner.Warn($"{error.Message}, and may enforce the policies again: stop that run, and repeat 'slipway policy audit'");
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -175,11 +189,12 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
 
         var phases = new RunPhases(
             new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
-            new(PhaseIds.Cilium, "Keep Cilium in audit mode", CiliumPlanner.Plan, run => CiliumPhase.For(run, throwIfHarmful: () => { })),
-            new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For)
+            new(PhaseIds.Cilium, "Keep Cilium in audit mode", CiliumPlanner.Plan, run => CiliumPhase.For(run, throwIfHarmful: () => { }))
         )
         {
             Work = new(Command) { AppliesSpec = true },
+            // This run is only a part of the switch. 'slipway rollback' is left for the change that made the switch necessary.
+            Begin = FormerFiles.ExcludeFromRollback,
         };
         return new(new Plan(phases.Plan(readOnly.Desired, observed), []), phases);
     }

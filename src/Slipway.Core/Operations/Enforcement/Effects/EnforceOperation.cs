@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Filter;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Policies.Effects;
 
@@ -128,7 +129,7 @@ internal static class EnforceOperation
             .Actions.Where(action =>
                 action.Phase is not (PhaseIds.Access or PhaseIds.FirewallRules or PhaseIds.Policies or PhaseIds.Agents)
             )
-            .Where(action => !PhaseIds.IsOfAddresses(action.Phase))
+            .Where(action => !PhaseIds.IsOfAddresses(action.Phase) && !IsOfFilterSettings(desired, action, observed))
             .Where(action => action.Phase != PhaseIds.Cilium || !IsOfPolicies(desired, observed.Cluster))
             .ToList();
         if (unrelated.Count > 0)
@@ -141,6 +142,12 @@ internal static class EnforceOperation
             };
         }
     }
+
+    /// <summary>True if only the XDP filter's settings change, and not its mode. They repeat the addresses and ports of the policies.</summary>
+    private static bool IsOfFilterSettings(DesiredState desired, PlannedAction action, ObservedState observed) =>
+        action is { Cost: ActionCost.Live, Node: { } node, Changes: [_, ..] changes }
+        && changes.All(change => change.Document == FilterSettings.Document)
+        && FilterSettings.ReadMode(desired.Configs[node]) == FilterSettings.ReadMode(observed.Nodes[node].Config!);
 
     /// <summary>True if the release changes only its mode, or gets its host firewall and the values that go with it.</summary>
     private static bool IsOfPolicies(DesiredState desired, ClusterObservation cluster) =>

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Cilium;
+using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Daemon;
 using Slipway.Core.Doctor.Effects;
@@ -203,10 +204,13 @@ public sealed record ClusterStatus
         }
 
         var nodes = await NodeProtection.AskAsync(run, cancellationToken);
-        var reach = new LiveReach(run.Wanted.Spec, WrongMachines.Exclude(run.Wanted, run.Facts.Snapshot()));
+        var observed = WrongMachines.Exclude(run.Wanted, run.Facts.Snapshot());
+        var members = new LiveMembers(run.Wanted, observed);
         return this with
         {
-            Reachable = ReachGroup.List(reach, run.Wanted.Spec.Nodes),
+            Reachable = ReachGroup.List(new LiveReach(run.Wanted.Spec, observed), run.Wanted.Spec.Nodes, node =>
+                run.Wanted.Configs.ContainsKey(node.Name) ? members.CompleteWithoutVacant(node).Text : null
+            ),
             Protection = [.. nodes.Where(node => node.Policies is not null || node.Filter is not null)],
             ValidatorProtection = [.. nodes.Where(node => node.FilterProtection is not null)],
         };

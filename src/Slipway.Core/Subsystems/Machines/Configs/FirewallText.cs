@@ -19,20 +19,33 @@ internal sealed class FirewallText(ClusterSpec spec, MemberAddresses members)
         var heading = chain.Blocks
             ? "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:"
             : "Talos' firewall closes these ports to everybody except the listed sources:";
-        return [heading, .. ListRules(chain.Rules, MaxNamed).Select(rule => $"  {rule}")];
+        var isDenyList = chain.Rules.ToLookup(rule => rule.IsDenyList && !chain.Blocks);
+        var denied = isDenyList[true].Select(rule => rule with { Subnets = rule.Except, Except = new HashSet<string>() });
+        return
+        [
+            heading,
+            .. ListRules(isDenyList[false], MaxNamed).Select(rule => $"  {rule}"),
+            .. ListRules(denied, MaxNamed).Select(rule => $"Talos' firewall blocks {rule}"),
+        ];
     }
 
     /// <summary>Describes the sources and exceptions that a firewall adds to the previous one, and those that it removes.</summary>
     /// <returns>No lines if both have the same rules.</returns>
     public IReadOnlyList<string> DescribeChange(FirewallChain previous, FirewallChain chain)
     {
+        var closes = ListMissing(chain, previous, rule => rule.Subnets).ToLookup(ClosesPorts);
         return
         [
             .. Label("removes the firewall rule for", ListMissing(previous, chain, rule => rule.Subnets)),
-            .. Label("adds a firewall rule for", ListMissing(chain, previous, rule => rule.Subnets)),
+            .. Label("closes these ports to everybody except", closes[true]),
+            .. Label("adds a firewall rule for", closes[false]),
             .. Label("removes the firewall exception that blocks", ListMissing(previous, chain, rule => rule.Except)),
             .. Label("adds a firewall exception that blocks", ListMissing(chain, previous, rule => rule.Except)),
         ];
+
+        // Without the default block, the first rule for a port closes it to all other sources.
+        bool ClosesPorts(FirewallOpening rule) =>
+            !rule.Admits("0.0.0.0/0") && previous.Admits(rule.Protocol, rule.Ports[0].From, other => other.IsDenyList);
 
         IEnumerable<string> Label(string label, IEnumerable<FirewallOpening> rules) =>
             ListRules(rules, maxNamed: int.MaxValue).Select(rule => $"{label} {rule}");

@@ -42,6 +42,34 @@ public sealed class FirewallDescriptionTests
         Assert.Equal("adds a firewall exception that blocks 203.0.113.5/32: 8000-10000/udp, 8000-8002/tcp", action.Consequences[0]);
     }
 
+    [Fact]
+    public void Without_the_default_block_a_plan_says_what_a_new_rule_closes()
+    {
+        var open = new Dictionary<string, OpeningSpec>
+        {
+            ["mine"] = new() { Ports = ["9100/tcp"], From = ["203.0.113.60/32"] },
+        };
+
+        var action = DescribeChange(
+            CreateSpec(policies => policies with { Audit = true }),
+            CreateSpec(policies => policies with { Audit = true, Open = open })
+        );
+
+        Assert.Equal("closes these ports to everybody except 203.0.113.60/32: 9100/tcp", action.Consequences[0]);
+    }
+
+    [Fact]
+    public void A_deny_list_is_not_described_as_an_opening()
+    {
+        var action = DescribeChange(
+            CreateSpec(policies => policies with { HostFirewall = false }),
+            CreateSpec(policies => policies with { Audit = true, DenyCidrs = ["203.0.113.66/32"] })
+        );
+
+        Assert.Contains("Talos' firewall blocks 203.0.113.66/32: 1-65535/tcp, 1-65535/udp", action.Consequences);
+        Assert.DoesNotContain(action.Consequences, line => line.Contains("everybody (not", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("::/0", "0.0.0.0/0", "0.0.0.0/0")]
     [InlineData("::/0", "1.0.0.0/8 2.0.0.0/8 3.0.0.0/8 4.0.0.0/8 64.0.0.0/2", "1.0.0.0/8, 2.0.0.0/8, 3.0.0.0/8, 4.0.0.0/8, 64.0.0.0/2")]

@@ -191,15 +191,17 @@ public sealed class HeadlineTests
         });
     }
 
-    [Fact]
-    public void Each_unticked_row_is_followed_by_its_next_command()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Each_unticked_row_is_followed_by_its_next_command(bool hasPolicies)
     {
         var values = s_well.Desired.CiliumValues.DeepClone().AsObject();
         values["policyAuditMode"] = true;
         var spec = s_well.Desired.Spec with
         {
             Xdp = new(),
-            Policies = new() { Gossip = new(8000, 8030) },
+            Policies = new() { Enabled = hasPolicies, Gossip = new(8000, 8030) },
         };
         var answers = s_well with
         {

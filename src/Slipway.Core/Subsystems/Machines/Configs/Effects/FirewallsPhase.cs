@@ -63,16 +63,6 @@ internal sealed class FirewallsPhase(
         await facts.ObserveAsync(actions.Select(action => changes[action.Target].Node), ObservationDepth.Full, cancellationToken);
     }
 
-    public async Task SendAsync(FirewallChange change, CancellationToken cancellationToken)
-    {
-        if (change.Action.Trial is { } trial)
-        {
-            await trials.RunAsync(change.Node, change.Config.Text, trial, cancellationToken);
-        }
-
-        await sender.SendAsync(change.Node, change.Config.Text, NodeMode.Configured, ApplyMode.NoReboot, cancellationToken);
-    }
-
     private static FirewallsPhase Create(
         RunContext run,
         Func<DesiredState, ObservedState, IEnumerable<FirewallChange>> plan,
@@ -93,14 +83,15 @@ internal sealed class FirewallsPhase(
     private IEnumerable<FirewallChange> Plan() => plan(desired, latest.Snapshot());
 
     private Task ApplyAsync(PlannedAction action, FirewallChange change, CancellationToken cancellationToken) =>
-        effects.EffectAsync(action, () =>
+        effects.EffectAsync(action, async () =>
         {
-            // A change of addresses alone must not be rolled back, because that would cut off nodes that have joined.
-            if (action.Trial is not null)
+            // A change of addresses alone has no trial. It must not be rolled back, because that would cut off nodes that have joined.
+            if (change.Action.Trial is { } trial)
             {
                 FormerFiles.KeepConfig(effects, desired, latest.Nodes[change.Node.Name]);
+                await trials.RunAsync(change.Node, change.Config.Text, trial, cancellationToken);
             }
 
-            return SendAsync(change, cancellationToken);
+            await sender.SendAsync(change.Node, change.Config.Text, NodeMode.Configured, ApplyMode.NoReboot, cancellationToken);
         });
 }

@@ -1,3 +1,5 @@
+using Slipway.Core.Cilium;
+
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>The verdict for an unknown sender on a range of ports.</summary>
@@ -30,11 +32,21 @@ internal sealed class OpenPorts(IReadOnlyList<PortState> states)
             return All.Count == 0 ? "none" : ShortList.Names(All, MaxRanges);
         }
 
-        List<string> closed =
-            Internal.Count == 0
-                ? ["the internal ports", .. List(state => state is { IsOpen: false, IsInternal: false })]
-                : List(state => !state.IsOpen);
-        return closed.Count == 0 ? "all ports" : $"all but {ShortList.Names(closed, MaxRanges)}";
+        if (states.All(state => state.IsOpen))
+        {
+            return "all ports";
+        }
+
+        if (Internal.Count > 0)
+        {
+            return $"most ports, including the internal {ShortList.Names(Internal, MaxRanges)}";
+        }
+
+        // The firewall closes the default ports of both tunnel protocols, whichever is in use.
+        var others = List(state => state is { IsOpen: false, IsInternal: false })
+            .Except([$"{PodRouting.GenevePort}/udp", $"{PodRouting.VxlanPort}/udp"])
+            .ToList();
+        return others.Count == 0 ? "all but the internal ports" : $"all but the internal ports and {ShortList.Names(others, MaxRanges)}";
     }
 
     private List<string> List(Func<PortState, bool> isListed)
@@ -64,7 +76,7 @@ internal sealed class OpenPorts(IReadOnlyList<PortState> states)
 
 /// <summary>The ports that an unknown sender can reach on a group of nodes, as 'slipway status' reports them.</summary>
 /// <param name="Open">The ports that are not known to be closed; null if the nodes were not read.</param>
-/// <param name="Internal">The internal ports among them.</param>
+/// <param name="Internal">The internal ports among them, and those that a sender reaches although the spec does not admit it.</param>
 internal sealed record ReachGroup(IReadOnlyList<string> Nodes, string Summary, IReadOnlyList<string>? Open, IReadOnlyList<string>? Internal)
 {
     private const int MaxNamed = 5;
@@ -79,17 +91,29 @@ internal sealed record ReachGroup(IReadOnlyList<string> Nodes, string Summary, I
         );
 
     /// <summary>Groups the nodes that have the same open ports, in the order of the nodes.</summary>
-    public static IReadOnlyList<ReachGroup> List(LiveReach reach, IEnumerable<NodeSpec> nodes) =>
+    /// <param name="findWanted">Returns the machine config that a node should have; null if it is unknown.</param>
+    public static IReadOnlyList<ReachGroup> List(LiveReach reach, IEnumerable<NodeSpec> nodes, Func<NodeSpec, Sensitive?> findWanted) =>
         [
             .. from node in nodes
-            let open = reach.FindOpenPorts(node)
+            let one = Create(reach, node, findWanted(node))
             // Nodes with different roles have different internal ports, so the same summary can stand for different lists.
-            group (node.Name, Open: open) by (
-                open?.Summary,
-                string.Join(' ', open?.All ?? []),
-                string.Join(' ', open?.Internal ?? [])
-            ) into same
-            let first = same.First().Open
-            select new ReachGroup([.. same.Select(node => node.Name)], first?.Summary ?? "unknown", first?.All, first?.Internal),
+            group one by (one.Summary, string.Join(' ', one.Open ?? []), string.Join(' ', one.Internal ?? [])) into same
+            select same.First() with
+            {
+                Nodes = [.. same.SelectMany(one => one.Nodes)],
+            },
         ];
+
+    private static ReachGroup Create(LiveReach reach, NodeSpec node, Sensitive? wanted)
+    {
+        if (reach.FindOpenPorts(node) is not { } open)
+        {
+            return new([node.Name], "unknown", null, null);
+        }
+
+        var exposures = wanted is null ? [] : reach.FindExposures(node, wanted)!.Where(exposure => !exposure.IsStranger).ToList();
+        var notes = exposures.Select(exposure => $", and {exposure.Source} reaches {exposure.Service.Service}");
+        var ports = exposures.Select(exposure => $"{exposure.Port}/{exposure.Service.Protocol}");
+        return new([node.Name], open.Summary + string.Concat(notes), open.All, [.. open.Internal, .. ports]);
+    }
 }

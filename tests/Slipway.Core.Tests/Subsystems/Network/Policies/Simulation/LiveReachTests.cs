@@ -69,6 +69,40 @@ public sealed class LiveReachTests
     }
 
     [Fact]
+    public void The_summary_names_open_internal_ports_and_other_closed_ones()
+    {
+        var rules = s_closed + Rule("tunnels", "6081, 8472", "udp", Nodes) + Rule("geyser", "10000", "tcp", Nodes);
+
+        Assert.Equal(
+            "cp1: most ports, including the internal 2379-2383/tcp; w1, w2: all but the internal ports and 10000/tcp",
+            Summarize(Observe(s_bare.WithFirewall(rules), audit: true))
+        );
+    }
+
+    [Fact]
+    public void The_summary_names_an_internal_port_that_is_open_to_a_network_outside_the_spec()
+    {
+        var widened = s_bare.WithFirewall(s_closed + Rule("etcd", "2379-2383", "tcp", Nodes, "64.0.0.0/3")).Configs["cp1"];
+        var reach = new LiveReach(s_desired.Spec, Change(Observe(s_desired, audit: true), "cp1", node => node with { Config = widened }));
+
+        var groups = ReachGroup.List(reach, s_desired.Spec.Nodes, node => s_desired.Configs[node.Name]);
+
+        Assert.Equal("all but the internal ports, and 64.0.0.0 reaches etcd", groups[0].Summary);
+        Assert.Equal(["2379/tcp"], groups[0].Internal);
+    }
+
+    [Fact]
+    public void Verify_does_not_claim_closed_ports_if_the_spec_opens_them_on_one_node()
+    {
+        var desired = s_bare.WithFirewall(s_closed);
+
+        var line = Verify(Observe(desired, audit: true), desired);
+
+        Assert.Equal(EvidenceOutcome.NotApplicable, line.Outcome);
+        Assert.Equal("the spec opens 2379-2383/tcp to everybody", Assert.Single(line.Proofs).Value);
+    }
+
+    [Fact]
     public void A_default_block_leaves_only_the_ports_that_rules_open_to_everybody()
     {
         var rules = Block + s_closed + Rule("gossip", "8000-8030", "udp", "0.0.0.0/0") + Rule("web", "443", "tcp", "::/0");
@@ -204,7 +238,7 @@ public sealed class LiveReachTests
         var reach = new LiveReach(large.Spec, live);
 
         Assert.Single(large.Spec.Workers.Select(reach.FindOpenPorts).Distinct());
-        Assert.Equal([1, 500], ReachGroup.List(reach, large.Spec.Nodes).Select(group => group.Nodes.Count));
+        Assert.Equal([1, 500], ReachGroup.List(reach, large.Spec.Nodes, _ => null).Select(group => group.Nodes.Count));
     }
 
     private static DesiredState CreateDesired(int workers)
@@ -246,7 +280,7 @@ public sealed class LiveReachTests
         };
 
     private static string Summarize(ObservedState live) =>
-        ReachGroup.Describe(ReachGroup.List(new LiveReach(s_desired.Spec, live), s_desired.Spec.Nodes));
+        ReachGroup.Describe(ReachGroup.List(new LiveReach(s_desired.Spec, live), s_desired.Spec.Nodes, _ => null));
 
     private static ClusterAnswers Ask(ObservedState live, DesiredState desired) =>
         new()
