@@ -43,7 +43,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
         var words = command.Arguments.Split(' ');
         return words switch
         {
-            ["up", ..] when words.Contains("--bootstrap-etcd") => FindForMachines(desired.ActiveNodes),
+            ["up", ..] when words.Contains("--bootstrap-etcd") => FindForNewCluster(),
             ["up", ..] => FindForUp(command),
             ["etcd", "restore", ..] => FindForRestore(command),
             ["reprovision", var name, ..] when FindNode(name) is { } node => AsList(FindForReturn(Departure.ForReinstall(node), observed)),
@@ -131,6 +131,14 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
         }
 
         return node.Role == NodeRole.ControlPlane ? DataLossRules.FindOtherMachine(Spec, node, machine) : null;
+    }
+
+    /// <summary>Checks a start from blank machines, which discards the record of the previous cluster.</summary>
+    private IEnumerable<ChangeRefusal> FindForNewCluster()
+    {
+        var machines = observed.Nodes.ToDictionary(node => node.Key, node => node.Value.Machine);
+        var fresh = observed with { Nodes = machines, Local = observed.Local with { Bootstrap = null } };
+        return FindForMachines(desired.ActiveNodes).Concat(EndpointRefusals.FindUnraised(desired, fresh));
     }
 
     /// <summary>Checks blank machines that a restore or a new cluster would install. The rules about joining etcd do not apply.</summary>
