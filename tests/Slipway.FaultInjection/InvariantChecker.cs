@@ -148,7 +148,7 @@ internal sealed partial class InvariantChecker(Site site, ScenarioLog story)
             story.Fault($"{machine} gets the config of {owner}");
         }
 
-        if (!ActionsOn(machine).Any())
+        if (!ActionsOn(machine).Any() && !ChangesAddressesOf(machine))
         {
             story.Fault($"{machine} gets a config, which the approved plan does not name");
         }
@@ -240,6 +240,12 @@ internal sealed partial class InvariantChecker(Site site, ScenarioLog story)
 
     private bool Says(Machine machine, string words) =>
         ActionsOn(machine).Any(action => action.ToJsonString().Contains(words, StringComparison.Ordinal));
+
+    /// <summary>A change of the admitted addresses edits the config of whichever machine runs under the name, and ignores its disks.</summary>
+    private bool ChangesAddressesOf(Machine machine) =>
+        _actions.Value.Any(action =>
+            (string?)action!["phase"] is "firewalls" or "firewall-cleanup" && (string?)action["target"] == machine.Active?.Hostname
+        );
 
     private IEnumerable<JsonNode> ActionsOn(Machine machine) =>
         _actions.Value.OfType<JsonNode>().Where(action => _meant.GetValueOrDefault((string)action["target"]!) == machine);

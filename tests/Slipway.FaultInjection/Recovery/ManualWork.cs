@@ -28,6 +28,12 @@ internal sealed class ManualWork(Workstation workstation, Site site, InvariantCh
             return advice.Options.All(other => other.Command != AdvisedCommand.RemoveDeadNode(removed, switchedOff: false));
         }
 
+        // No daemon runs during a recovery.
+        if (option.Command?.Arguments.Split(' ') is ["approve", ..])
+        {
+            return false;
+        }
+
         if (option.Command is { } command && ListDead(command).Any(name => FindMachine(name) is { Runs: true }))
         {
             return false;

@@ -30,8 +30,8 @@ public sealed class OperationFaultInjectionTests : FaultInjectionTests
 
     /// <summary>One seed for each cause of a failed recovery that the first 32 do not cover.</summary>
     private const string FailedBefore =
-        "64 69 71 77 78 79 183 203 214 222 247 261 275 290 314 330 341 394 403 465 466 491 541 "
-        + "546 569 703 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
+        "64 69 71 77 78 79 183 203 214 222 247 261 275 290 314 330 341 394 403 426 465 466 491 523 541 "
+        + "546 569 631 703 727 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
         + "61 82 103 110 195 258 386 397 425 475 767 790 957 831 1083 1115 1181 1305 1361 1475 1642 1713";
 
     [Fact]

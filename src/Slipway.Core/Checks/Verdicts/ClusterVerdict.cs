@@ -189,7 +189,7 @@ internal sealed class ClusterVerdict
             name,
             node.Problem
                 + (takesApi ? "; the Kubernetes API does not respond without it, so the state of the rest of the cluster is unknown" : ""),
-            FindApproval(name) ?? node.Advice!.Step
+            PreferApproval(name, node.Advice!.Step)
         )
         {
             Title = node.State switch
@@ -214,7 +214,7 @@ internal sealed class ClusterVerdict
         var hasNoFix = fault.Step.Manual is ManualStep.Wait || nodes.Any(node => fault.Step.Command == AdvisedCommand.ValidatorLogs(node));
         if (fault.AwayNode is not null || !hasNoFix)
         {
-            return FindApproval(fault.AwayNode) ?? fault.Step;
+            return PreferApproval(fault.AwayNode, fault.Step);
         }
 
         var problem = UnexplainedProblems.FirstOrDefault(problem => nodes.Contains(problem.Node) && problem.Step is not null);
@@ -242,6 +242,9 @@ internal sealed class ClusterVerdict
         var check = _facts.AdviceCheck ?? AdviceCheck.ForPlan(_facts.Pending);
         return finding.Step is null ? finding : finding with { Step = check.Correct(finding.Step) };
     }
+
+    /// <summary>Keeps the direct step as an alternative, because a request outlives the daemon that made it.</summary>
+    private NextStep PreferApproval(string? node, NextStep step) => FindApproval(node)?.Or(step, "; if the daemon does not run, ") ?? step;
 
     /// <summary>Returns the step that approves the node's install, if the daemon has planned an install.</summary>
     private NextStep? FindApproval(string? node) =>

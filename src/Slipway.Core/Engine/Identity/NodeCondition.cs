@@ -272,6 +272,10 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 $"; if that machine has replaced {node.Name}, "
             ),
             _ when occupant is not null => fixes.CorrectEntry.Or(fixes.SwapAddresses(occupant), $"; if {occupant.Name} stays there, "),
+            _ when observed.Cluster.Nodes?.Any(known => known.Name == node.Name && known.IsLost) == true => fixes.CorrectEntry.Or(
+                fixes.WayOut,
+                "; "
+            ),
             _ => fixes.CorrectEntry,
         };
         var difference = $"expected {mark.Mark} {mark.Expected}, found {Excerpt.Clean(mark.Found, 200)}";

@@ -90,7 +90,12 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     /// <summary>Returns the step for a node that has joined the cluster on another machine than the spec describes.</summary>
     public NextStep AcceptSuccessor(string address) =>
-        new("use the current spec, or finish an interrupted replacement with", Follow(address));
+        address != Node.Address && Observed.Cluster.Etcd?.Any(member => member.Hostname == Node.Name && member.IsAt(Node.Address)) == true
+            ? NextStep.Do(
+                new ManualStep.SwitchOff(address),
+                $"switch off the machine at {address}: etcd has {Node.Name} at {Node.Address}, so that machine was replaced earlier"
+            )
+            : new("use the current spec, or finish an interrupted replacement with", Follow(address));
 
     /// <summary>Returns the step for a node that runs at another address than the spec says.</summary>
     public NextStep FollowTo(string address)
