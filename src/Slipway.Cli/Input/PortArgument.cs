@@ -1,6 +1,4 @@
-using System.Globalization;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Input;

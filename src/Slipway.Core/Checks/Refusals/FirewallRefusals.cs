@@ -27,7 +27,8 @@ internal static class FirewallRefusals
                 continue;
             }
 
-            var (live, wanted) = (chains.Read(seen.RunningConfig), chains.Read(config.Text));
+            var live = chains.Read(seen.RunningConfig);
+            var wanted = chains.Read(config.Text);
             if ((FindCutOff(desired.Spec, node, observed.Cluster, members, live, wanted) ?? FindWidened(node, live, wanted)) is { } refusal)
             {
                 yield return refusal;

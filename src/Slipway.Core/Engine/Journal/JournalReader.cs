@@ -41,6 +41,13 @@ public static class JournalReader
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
+    /// <summary>True if 'slipway policy audit' has switched a Cilium agent since the run began.</summary>
+    internal static bool HasLaterAuditSwitch(StateFolder folder, string runFolder) =>
+        Runs(folder)
+            .SkipWhile(run => run != runFolder)
+            .Skip(1)
+            .Any(run => File.Exists(Path.Combine(run, UnlockedMark)) && HasEffect(run, PhaseIds.Cilium));
+
     internal static string? FindLastLockedRun(StateFolder folder, DateTimeOffset now) => LockedRuns(folder, now).LastOrDefault();
 
     /// <summary>

@@ -1,5 +1,4 @@
 using System.Net;
-using Slipway.Core.Configs.Generation;
 using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Configs;

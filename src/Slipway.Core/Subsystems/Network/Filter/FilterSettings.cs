@@ -187,7 +187,7 @@ public static partial class FilterSettings
 
     /// <summary>Parses only the documents that may be the settings, because every plan asks about them several times.</summary>
     private static List<ConfigDocument> ParseSettings(Sensitive config) =>
-        Parse(new(MachineConfigText.SelectDocuments(config.Reveal(), FilterExtension.Name)));
+        Parse(new(MachineConfigText.SelectDocuments(config.Reveal(), "ExtensionServiceConfig")));
 
     // The mode is replaced in the text, so that the file stays byte-identical to the file that the spec renders with the new mode.
     [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]

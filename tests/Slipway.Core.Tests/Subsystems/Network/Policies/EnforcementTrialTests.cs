@@ -3,6 +3,7 @@ using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
+using Slipway.Core.Operating;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Ports;
 using Slipway.Testing.Clusters;
@@ -48,6 +49,28 @@ public sealed class EnforcementTrialTests : RunTestBase
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => TryAsync(_ => 0, cancelsAt: 3));
 
         Assert.Null(_began);
+    }
+
+    [Fact]
+    public async Task An_emergency_switch_that_came_after_the_start_of_the_run_stops_it()
+    {
+        await UpAsync();
+        await SwitchAsync();
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var trial = EnforcementTrial.For(Fake.Context(journal));
+        await trial.RunAsync([], Cancel);
+
+        await SwitchAsync();
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => trial.RunAsync([], Cancel));
+        Assert.Contains("'slipway policy audit' was run meanwhile", error.Message, StringComparison.Ordinal);
+
+        async Task SwitchAsync()
+        {
+            await Task.Delay(TimeSpan.FromSeconds(5), Fake.Time, Cancel);
+            await new AuditSwitch(Fake.Operations(), edit: null).RunAsync(Cancel);
+            await Task.Delay(TimeSpan.FromSeconds(5), Fake.Time, Cancel);
+        }
     }
 
     private async Task AssertTooSlowAsync(Func<double, double> delay)

@@ -1,6 +1,7 @@
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Journal;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
 
@@ -28,7 +29,13 @@ internal sealed class EnforcementTrial(
     private static readonly TimeSpan s_minHealthyTime = TimeSpan.FromSeconds(10);
 
     public static EnforcementTrial For(RunContext run) =>
-        new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
+        new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock)
+        {
+            IsOverruled = () => JournalReader.HasLaterAuditSwitch(run.Folder, run.Journal.Folder),
+        };
+
+    /// <summary>Returns true if the emergency switch was used during this run. The later command must prevail.</summary>
+    private Func<bool> IsOverruled { get; init; } = () => false;
 
     /// <exception cref="SlipwayException">Unsafe: a node failed the trial. All nodes remain in audit mode.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(HostPolicyNodes.Find(desired), cancellationToken);
@@ -48,6 +55,14 @@ internal sealed class EnforcementTrial(
             }
 
             await Parallel.ForEachAsync(group.Skip(1), parallel, async (pair, token) => await TestNodeAsync(pair.Node, pair.Agent, token));
+        }
+
+        if (IsOverruled())
+        {
+            throw new SlipwayException(FailureReason.Unsafe, "policies were not enforced, because 'slipway policy audit' was run meanwhile")
+            {
+                Hint = "run 'slipway policy audit' again to undo the rest of this run",
+            };
         }
     }
 

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Documents;
-
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>
