@@ -241,7 +241,7 @@ internal sealed partial class InvariantChecker(Site site, ScenarioLog story)
     private bool Says(Machine machine, string words) =>
         ActionsOn(machine).Any(action => action.ToJsonString().Contains(words, StringComparison.Ordinal));
 
-    /// <summary>A change of the admitted addresses edits the config of whichever machine runs under the name, and ignores its disks.</summary>
+    /// <summary>A change of the admitted addresses edits the config of whichever machine runs under the node's name.</summary>
     private bool ChangesAddressesOf(Machine machine) =>
         _actions.Value.Any(action =>
             (string?)action!["phase"] is "firewalls" or "firewall-cleanup" && (string?)action["target"] == machine.Active?.Hostname

@@ -143,7 +143,7 @@ internal static class EnforceOperation
         }
     }
 
-    /// <summary>True if only the XDP filter's settings change, and not its mode. They repeat the addresses and ports of the policies.</summary>
+    /// <summary>True if only the XDP filter's settings change, which repeat the policies' addresses, and not its mode.</summary>
     private static bool IsOfFilterSettings(DesiredState desired, PlannedAction action, ObservedState observed) =>
         action is { Cost: ActionCost.Live, Node: { } node, Changes: [_, ..] changes }
         && changes.All(change => change.Document == FilterSettings.Document)

@@ -22,7 +22,7 @@ internal static class FirewallMerge
         }
 
         var context = new ValidationContext(request.SpecFile, config, request.Spec.Talos, [], sources);
-        var chain = FirewallRule.Read(context, request);
+        var chain = FirewallChain.Read(context, request.Firewall is { } cache ? cache.Read : null);
         // Invalid rules stay as they are, so that the validation reports them.
         var rules = config.Where(FirewallChain.IsRule).Zip(chain.Rules).Where(rule => rule.Second.IsValid).ToList();
         var denied = DenyPolicies.ListDeniedRanges(request.Spec);
