@@ -198,7 +198,11 @@ public sealed class ClusterVerdictTests
 
         var finding = Assert.Single(ClusterVerdict.Decide(Status("wiped worker").Facts with { Approvals = [request] }).Findings);
 
-        Assert.EndsWith($"'{request.ToCommand()}'", finding.Fix, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"'{request.ToCommand()}'; if the daemon does not run, run 'slipway reprovision w3'",
+            finding.Fix,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
