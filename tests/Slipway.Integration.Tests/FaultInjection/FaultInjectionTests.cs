@@ -36,7 +36,7 @@ public sealed class OperationFaultInjectionTests : FaultInjectionTests
 
     [Fact]
     public Task Nothing_is_hit_that_the_plan_did_not_name_and_the_advice_leads_back_to_a_healthy_cluster() =>
-        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "97 seeds, 0 failed");
+        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "102 seeds, 0 failed");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]
