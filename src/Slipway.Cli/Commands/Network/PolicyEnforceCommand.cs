@@ -29,7 +29,7 @@ internal sealed class PolicyEnforceCommand : OperationCommand
         await using var session = ClusterSession.Open(context, input with { Text = edit?.After ?? input.Text });
 
         session.Options = _windows.Into(session.Options, context);
-        var hasRun = await RunAsync(context, session, EnforceOperation.Create(source, edit), cancellationToken);
+        var hasRun = await RunAsync(context, session, EnforceOperation.Create(source), cancellationToken);
         if (hasRun)
         {
             context.Output.Message("The network policies are enforced. If they block traffic that you need, run 'slipway policy audit'.");

@@ -39,7 +39,7 @@ public sealed class EnforceOperationTests
         using var cluster = new FakeCluster(controlPlanes: 1, workers: 1);
         cluster.Desired = SingleWorker.Render("", Keys + "\npolicies: {audit: false}");
         var source = CreateSource(Keys, "cluster.yaml");
-        var operation = EnforceOperation.Create(source, EnforceOperation.CreateEdit(source));
+        var operation = EnforceOperation.Create(source);
         var run = cluster.Context(new ReadOnlyJournal(cluster.Folder.Path));
 
         var error = await Assert.ThrowsAsync<BadInputException>(() => operation(run, TestContext.Current.CancellationToken));

@@ -267,20 +267,26 @@ public sealed class NodeOperationsTests : RunTestBase
     public async Task A_second_plan_of_a_replacement_starts_from_the_spec_that_the_first_run_wrote()
     {
         Worker.IsDead = true;
-        var source = CreateSource();
-        Directory.CreateDirectory(Fake.Folder.Path);
-        File.WriteAllText(source.Path!, source.Text);
-        var replace = NodeOperations.Replace(source, "w1", SpareAddress);
-        var first = await ProposeAsync(replace);
-        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
-        var writeSpec = first.Phases.All.Single(phase => phase.Id == LeavingRun.SpecId).Create(Fake.Context(journal));
-        await writeSpec.ApplyAsync([.. first.Plan.Actions.Where(action => action.Phase == LeavingRun.SpecId)], Cancel);
+        var replace = NodeOperations.Replace(CreateSavedSource(), "w1", SpareAddress);
+        await WriteSpecAsync(await ProposeAsync(replace));
         _spare.Config = Worker.Config;
 
         var second = await ProposeAsync(replace);
 
         Assert.DoesNotContain(second.Plan.Actions, action => action.Phase == LeavingRun.SpecId);
         Assert.Equal(SpareAddress, second.Desired?.Spec.Nodes.Single(node => node.Name == "w1").Address);
+    }
+
+    [Fact]
+    public async Task A_second_plan_of_a_removal_starts_from_the_spec_that_the_first_run_wrote()
+    {
+        var remove = NodeOperations.Remove(CreateSavedSource(), ["w2"]);
+        await WriteSpecAsync(await ProposeAsync(remove));
+
+        var second = await ProposeAsync(remove);
+
+        Assert.DoesNotContain(second.Plan.Actions, action => action.Phase == LeavingRun.SpecId);
+        Assert.DoesNotContain(second.Desired!.Spec.Nodes, node => node.Name == "w2");
     }
 
     [Fact]
@@ -355,6 +361,23 @@ public sealed class NodeOperationsTests : RunTestBase
     {
         var config = Worker.Config!.Reveal().Replace("machine:", $"machine:\n    {setting}", StringComparison.Ordinal);
         Fake.Desired = Fake.Desired with { Configs = new Dictionary<string, Sensitive>(Fake.Desired.Configs) { ["w1"] = new(config) } };
+    }
+
+    private async Task WriteSpecAsync(Proposal proposal)
+    {
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var run = Fake.Context(journal);
+        proposal.Phases.Begin?.Invoke(run.Effects);
+        var phase = proposal.Phases.All.Single(phase => phase.Id == LeavingRun.SpecId).Create(run);
+        await phase.ApplyAsync([.. proposal.Plan.Actions.Where(action => action.Phase == LeavingRun.SpecId)], Cancel);
+    }
+
+    private SpecSource CreateSavedSource()
+    {
+        var source = CreateSource();
+        Directory.CreateDirectory(Fake.Folder.Path);
+        File.WriteAllText(source.Path!, source.Text);
+        return source;
     }
 
     private SpecSource CreateSource()

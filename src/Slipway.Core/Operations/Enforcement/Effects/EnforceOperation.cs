@@ -39,7 +39,9 @@ internal static class EnforceOperation
             );
     }
 
-    public static Operation Create(SpecSource source, SpecEdit? edit) =>
+    public static Operation Create(SpecSource source) => source.Follow(CreateFrom);
+
+    private static Operation CreateFrom(SpecSource source) =>
         async (run, cancellationToken) =>
         {
             if (CiliumPlanner.IsAudit(run.Desired.CiliumValues))
@@ -51,7 +53,7 @@ internal static class EnforceOperation
             var observed = run.Facts.Snapshot();
             ThrowIfOtherChanges(run.Desired, up.Plan, observed);
 
-            var phases = await AddPhasesAsync(run, up.Phases.All, edit, cancellationToken);
+            var phases = await AddPhasesAsync(run, up.Phases.All, CreateEdit(source), cancellationToken);
             return up with
             {
                 WayBack = "to stop enforcement: slipway policy audit",

@@ -50,7 +50,7 @@ public static class NodeOperations
     /// <param name="dead">The machines are permanently gone.</param>
     /// <param name="switchedOff">An operator has confirmed that the dead machines are switched off.</param>
     public static Operation Remove(SpecSource source, IReadOnlyList<string> names, bool dead = false, bool switchedOff = false) =>
-        new NodeRemoval(source, names, dead, switchedOff).ProposeAsync;
+        source.Follow(current => new NodeRemoval(current, names, dead, switchedOff).ProposeAsync);
 
     /// <summary>'slipway node replace': another machine takes the name and role of a dead one.</summary>
     /// <param name="address">The address of the new machine, which is in maintenance mode; null to use the dead machine's address.</param>
@@ -62,7 +62,7 @@ public static class NodeOperations
         string? address = null,
         bool switchedOff = false,
         IReadOnlyList<string>? fingerprints = null
-    ) => new NodeReplacement(source, name, address, switchedOff, fingerprints ?? []).ProposeAsync;
+    ) => source.Follow(current => new NodeReplacement(current, name, address, switchedOff, fingerprints ?? []).ProposeAsync);
 
     private static async Task<Proposal> ProposeReinstallAsync(
         RunContext readOnly,

@@ -17,26 +17,7 @@ internal sealed class NodeReplacement(
     IReadOnlyList<string> fingerprints
 )
 {
-    /// <summary>The spec that the last proposal writes; null before the first one.</summary>
-    private Draft? _proposed;
-
-    /// <summary>The same command on the written spec; null until a run has written it.</summary>
-    private NodeReplacement? _repeated;
-
-    /// <summary>If a run has written the spec and then stopped for a new plan, plans as if the command had been repeated.</summary>
     public async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
-    {
-        if (_proposed is not { } draft || (_repeated is null && !source.IsSavedAs(draft.Text)))
-        {
-            return await ProposeFromSourceAsync(readOnly, cancellationToken);
-        }
-
-        _repeated ??= new(source with { Text = draft.Text }, name, givenAddress, switchedOff, fingerprints);
-        var proposal = await _repeated.ProposeAsync(readOnly.For(draft.Wanted), cancellationToken);
-        return proposal with { Desired = proposal.Desired ?? draft.Wanted };
-    }
-
-    private async Task<Proposal> ProposeFromSourceAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
         var node = OperationInput.FindNode(readOnly, name);
         var old = await readOnly.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
@@ -52,7 +33,7 @@ internal sealed class NodeReplacement(
         var draft = await PutMachineInSpecAsync(readOnly.Desired.Spec, node, machine);
         var network = draft.Wanted.Spec.NetworkOf(FindSuccessor(draft.Wanted.Spec));
         DataGuard.ThrowIfRefused(ReplacementRefusals.Find(node, network, machine.FinalAddress, machine.Seen), DataGuard.NothingChanged);
-        _proposed = draft = await MoveEndpointIfLostAsync(readOnly, node, machine, draft, cancellationToken);
+        draft = await MoveEndpointIfLostAsync(readOnly, node, machine, draft, cancellationToken);
 
         var departure = Departure.ForReplacement(FindSuccessor(source.Read(draft.Text))) with { ResumedTargets = resumedTargets };
         var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(draft.Text, draft.Summary));

@@ -9,6 +9,9 @@ namespace Slipway.Core.Leaving.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecEdit(string Path, string Before, string After, string Summary)
 {
+    /// <summary>Receives the new text once the file has it.</summary>
+    internal Action<string>? OnWritten { get; init; }
+
     public PlannedAction Describe() => PlannedAction.Update(System.IO.Path.GetFileName(Path), Summary).On(TargetKind.File);
 
     /// <exception cref="SlipwayException">LocalState: the file has changed, or cannot be written.</exception>
@@ -17,17 +20,17 @@ public sealed record SpecEdit(string Path, string Before, string After, string S
         try
         {
             var now = RegularFile.ReadText(Path);
-            if (now == After)
-            {
-                return;
-            }
-
-            if (now != Before)
+            if (now != Before && now != After)
             {
                 throw Problem("someone changed it in the meantime", null);
             }
 
-            UserFiles.Rewrite(Path, After);
+            if (now != After)
+            {
+                UserFiles.Rewrite(Path, After);
+            }
+
+            OnWritten?.Invoke(After);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
