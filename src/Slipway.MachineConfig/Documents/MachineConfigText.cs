@@ -62,14 +62,13 @@ public static class MachineConfigText
     }
 
     /// <summary>Returns the text of the documents that contain one of the words. A large config takes far longer to parse.</summary>
-    internal static string SelectDocuments(string text, params string[] words)
+    internal static string SelectDocuments(string text, SearchValues<string> words)
     {
         const string Separator = "\n---";
         var selected = new StringBuilder();
-        var search = SearchValues.Create(words, StringComparison.Ordinal);
         foreach (var range in text.AsSpan().Split(Separator))
         {
-            if (text.AsSpan(range).ContainsAny(search))
+            if (text.AsSpan(range).ContainsAny(words))
             {
                 selected.Append(range.Start.Value == 0 ? "" : Separator).Append(text.AsSpan(range));
             }

@@ -58,6 +58,10 @@ public sealed record Proof
                 From(same.Key.Command, same.Key.Finding, [.. same.Select(found => found.Finding)], [.. same.Select(found => found.Node)])
             );
 
+    /// <summary>Removes the proven results if one result leaves a gap, because "proven" would outrank that result.</summary>
+    internal static IEnumerable<Proof> RequireAll(List<Proof> proofs, Predicate<Proof> leavesGap) =>
+        proofs.Exists(leavesGap) ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven) : proofs;
+
     internal static Proof MarkConfigured(Proof proof) => proof with { Configured = proof.Outcome == EvidenceOutcome.Proven };
 
     internal static Proof From(string? command, Verdict verdict) => From(command, Finding.From(verdict));

@@ -17,13 +17,8 @@ internal static class InternalPortsJudge
         }
 
         var nodes = desired.Spec.Nodes.IntersectBy(answers.Nodes.Select(node => node.Node), node => node.Name);
-        var proofs = Proof
-            .Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, FindWanted(node)))))
-            .ToList();
-        // The criterion is not proven while the spec opens an internal port of any node.
-        return proofs.Exists(proof => proof.Outcome == EvidenceOutcome.NotApplicable)
-            ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven)
-            : proofs;
+        var proofs = Proof.Group(nodes.Select(node => (node.Name, (string?)Command, Judge(answers.Reach, node, FindWanted(node)))));
+        return Proof.RequireAll([.. proofs], proof => proof.Outcome == EvidenceOutcome.NotApplicable);
 
         Sensitive FindWanted(NodeSpec node) => answers.Members?.CompleteWithoutVacant(node).Text ?? desired.Configs[node.Name];
     }

@@ -32,9 +32,7 @@ internal static class RpcJudge
                 }
             ),
         ];
-        // If any test was skipped, drop the proven results. "Proven" outranks "skipped", so the criterion would otherwise count as proven
-        // although a node was not tested.
-        return proofs.Exists(proof => proof.IsSkipped) ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven) : proofs;
+        return Proof.RequireAll(proofs, proof => proof.IsSkipped);
     }
 
     /// <summary>

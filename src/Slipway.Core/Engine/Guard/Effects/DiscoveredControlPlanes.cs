@@ -30,7 +30,7 @@ internal sealed class DiscoveredControlPlanes(ITalosFleet fleet, ClusterSpec spe
 
     private async Task<UnknownControlPlane> ProbeAsync(NodeSpec witness, string name, CancellationToken cancellationToken)
     {
-        var node = witness with { Name = name, Identity = new NodeIdentity(), MaintenanceFingerprint = null, MaintenanceAddress = null };
+        var node = witness.ForAnyMachineAt(witness.Address) with { Name = name };
         var addresses = await fleet.Node(witness).DiscoveredAddressesAsync(name, cancellationToken);
         foreach (var address in addresses)
         {

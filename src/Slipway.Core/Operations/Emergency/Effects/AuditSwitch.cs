@@ -114,8 +114,9 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         var spec = run.Desired.Spec;
         var nodes = spec.Policies.HostFirewall is null ? ValidatorNodes.Find(spec) : [];
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        var changes = FirewallPlanner.ReplaceRules(run.Wanted, run.Facts.Snapshot()).ToDictionary(change => change.Node.Name);
-        var running = new LiveMembers(run.Wanted, run.Facts.Snapshot()).Running;
+        var observed = run.Facts.Snapshot();
+        var changes = FirewallPlanner.ReplaceRules(run.Wanted, observed).ToDictionary(change => change.Node.Name);
+        var running = new LiveMembers(run.Wanted, observed).Running;
         var problems = await InParallel.SelectAsync(nodes, LiftAsync, cancellationToken);
         return nodes
             .Zip(problems)
@@ -192,6 +193,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
             new(PhaseIds.Cilium, "Keep Cilium in audit mode", CiliumPlanner.Plan, run => CiliumPhase.For(run, throwIfHarmful: () => { }))
         )
         {
+            // Like 'slipway xdp mode', record the edited spec, so that an operator whose checkout still enforces gets a warning.
             Work = new(Command) { AppliesSpec = true },
             // This run is only a part of the switch. 'slipway rollback' is left for the change that made the switch necessary.
             Begin = FormerFiles.ExcludeFromRollback,

@@ -44,8 +44,7 @@ internal sealed class FirewallText(ClusterSpec spec, MemberAddresses members)
         ];
 
         // Without the default block, the first rule for a port closes it to all other sources.
-        bool ClosesPorts(FirewallOpening rule) =>
-            !rule.Admits("0.0.0.0/0") && previous.Admits(rule.Protocol, rule.Ports[0].From, other => other.IsDenyList);
+        bool ClosesPorts(FirewallOpening rule) => previous.IsOpen(rule.Protocol, rule.Ports[0].From) && !rule.Admits("0.0.0.0/0");
 
         IEnumerable<string> Label(string label, IEnumerable<FirewallOpening> rules) =>
             ListRules(rules, maxNamed: int.MaxValue).Select(rule => $"{label} {rule}");

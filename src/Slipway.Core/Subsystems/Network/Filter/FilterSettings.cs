@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Layouts;
@@ -17,6 +18,8 @@ public static partial class FilterSettings
 
     /// <summary>The summary of the action or step that starts a stopped agent.</summary>
     internal const string Start = "start the filter's agent, which was stopped";
+
+    private static readonly SearchValues<string> s_kind = SearchValues.Create(["ExtensionServiceConfig"], StringComparison.Ordinal);
 
     public static bool AreIn(Sensitive config) => ParseSettings(config).Exists(document => document.Label == Document);
 
@@ -187,7 +190,7 @@ public static partial class FilterSettings
 
     /// <summary>Parses only the documents that may be the settings, because every plan asks about them several times.</summary>
     private static List<ConfigDocument> ParseSettings(Sensitive config) =>
-        Parse(new(MachineConfigText.SelectDocuments(config.Reveal(), "ExtensionServiceConfig")));
+        Parse(new(MachineConfigText.SelectDocuments(config.Reveal(), s_kind)));
 
     // The mode is replaced in the text, so that the file stays byte-identical to the file that the spec renders with the new mode.
     [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]

@@ -30,6 +30,9 @@ internal sealed record FirewallChain(bool Blocks, IReadOnlyList<FirewallOpening>
 
     public static bool IsPart(ConfigDocument document) => document.Kind is RuleKind or DefaultActionKind;
 
+    /// <summary>True if the firewall allows everybody who is not on a deny list.</summary>
+    public bool IsOpen(string protocol, int port) => Admits(protocol, port, rule => rule.IsDenyList);
+
     /// <summary>True if the firewall allows every address of the range.</summary>
     public bool Admits(string protocol, int port, string range) => Admits(protocol, port, rule => rule.AdmitsAll(range));
 

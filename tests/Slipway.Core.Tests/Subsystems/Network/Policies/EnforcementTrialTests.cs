@@ -101,7 +101,7 @@ public sealed class EnforcementTrialTests : RunTestBase
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var run = Fake.Context(journal);
 
-        await new EnforcementTrial(fleet, new AgentPods(pods, run.Facts), desired, run.Effects, run.Log, run.Clock).RunAsync(
+        await new EnforcementTrial(fleet, new AgentPods(pods, run.Facts), desired, run.Effects, run.Log, run.Clock, () => false).RunAsync(
             cancellation.Token
         );
 

@@ -220,7 +220,7 @@ public sealed class LockoutTests : RunTestBase
     {
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var run = Fake.Context(journal);
-        var trial = new EnforcementTrial(fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
+        var trial = new EnforcementTrial(fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock, () => false);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => trial.RunAsync(Cancel));
 

@@ -11,13 +11,15 @@ namespace Slipway.Core.Policies.Effects;
 /// Enforces network policies on each node for a few seconds, during which the node must accept new connections and its CoreDNS must resolve
 /// names. The node then returns to audit mode, whatever the result. A timer on the node reverts it if Slipway is locked out.
 /// </summary>
+/// <param name="isOverruled">Returns true if the emergency switch was used during this run. The later command must prevail.</param>
 internal sealed class EnforcementTrial(
     ITalosFleet fleet,
     AgentPods agents,
     DesiredState desired,
     EffectRecorder effects,
     RunLog log,
-    RunClock clock
+    RunClock clock,
+    Func<bool> isOverruled
 )
 {
     private const string AgentFailure = "its Cilium agent could not try them";
@@ -29,13 +31,9 @@ internal sealed class EnforcementTrial(
     private static readonly TimeSpan s_minHealthyTime = TimeSpan.FromSeconds(10);
 
     public static EnforcementTrial For(RunContext run) =>
-        new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock)
-        {
-            IsOverruled = () => JournalReader.HasLaterAuditSwitch(run.Folder, run.Journal.Folder),
-        };
-
-    /// <summary>Returns true if the emergency switch was used during this run. The later command must prevail.</summary>
-    private Func<bool> IsOverruled { get; init; } = () => false;
+        new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock, () =>
+            JournalReader.HasLaterAuditSwitch(run.Folder, run.Journal.Folder)
+        );
 
     /// <exception cref="SlipwayException">Unsafe: a node failed the trial. All nodes remain in audit mode.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(HostPolicyNodes.Find(desired), cancellationToken);
@@ -57,7 +55,7 @@ internal sealed class EnforcementTrial(
             await Parallel.ForEachAsync(group.Skip(1), parallel, async (pair, token) => await TestNodeAsync(pair.Node, pair.Agent, token));
         }
 
-        if (IsOverruled())
+        if (isOverruled())
         {
             throw new SlipwayException(FailureReason.Unsafe, "policies were not enforced, because 'slipway policy audit' was run meanwhile")
             {
