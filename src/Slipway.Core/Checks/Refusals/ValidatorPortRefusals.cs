@@ -3,9 +3,9 @@ using Slipway.Core.Policies.Simulation;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Refuses firewall changes that would expose a running validator's RPC or cut it off from its peers; a validator keeps its ports until it
-/// restarts. The check uses the policies, Cilium values and configs rather than the spec, because a rollback applies previous versions of
-/// them.
+/// Refuses firewall changes that would expose a running validator's RPC, cut it off from its peers or make its next start fail. A validator
+/// keeps its ports until it restarts. The check uses the policies, Cilium values and configs rather than the spec, because a rollback
+/// applies previous versions of them.
 /// </summary>
 internal static class ValidatorPortRefusals
 {
@@ -27,6 +27,23 @@ internal static class ValidatorPortRefusals
                     "an RPC on 127.0.0.1, or a firewall before it",
                     $"neither enforced policies nor Talos' firewall before port {rpc} afterwards",
                     RpcHint
+                );
+            }
+
+            if (
+                ports.CheckedRpc is { } announced
+                && !(after.Admit(announced, Transport.Tcp) && after.Admit(announced + 1, Transport.Tcp))
+                && !IsGuardedNow(desired.Spec, observed, node, announced)
+            )
+            {
+                yield return new ChangeRefusal(
+                    [node.Name],
+                    "the validator announces its RPC, and would exit at its next start because its entrypoints cannot reach it",
+                    $"a private RPC, or the ports {announced} and {announced + 1} open to everybody",
+                    "policies or a Talos firewall that close these ports",
+                    "first restart the validator with --private-rpc, and without --public-rpc-address; until then, "
+                        + "policies.hostFirewall: false keeps Talos' firewall off. To keep the RPC public, admit everybody to both ports "
+                        + "with a NetworkRuleConfig in a config patch, and do not enforce the policies"
                 );
             }
 

@@ -6,4 +6,8 @@ namespace Slipway.Core.Observing;
 /// The RPC port if the RPC listens on an address other than loopback; otherwise null. It is also null for an RPC that the validator
 /// announces publicly.
 /// </param>
-internal sealed record ValidatorPorts(string Node, IReadOnlyList<PortRange> Peers, int? OpenRpc);
+/// <param name="CheckedRpc">
+/// The RPC port if the validator announces it. Agave then exits at its start unless an entrypoint reaches this port and the next one
+/// (validator/src/bootstrap.rs).
+/// </param>
+internal sealed record ValidatorPorts(string Node, IReadOnlyList<PortRange> Peers, int? OpenRpc, int? CheckedRpc = null);

@@ -5,6 +5,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators;
 using Slipway.Testing.Clusters;
 
 namespace Slipway.Core.Tests.Checks.Refusals;
@@ -148,6 +149,33 @@ public sealed class PolicyRefusalsTests
             refused,
             refusals.Any(refusal => refusal.Message.Contains("ports 8000-8030, and would be cut off", StringComparison.Ordinal))
         );
+    }
+
+    [Theory]
+    [InlineData("--rpc-port=8899", true)]
+    [InlineData("--rpc-port=8899 --public-rpc-address=192.0.2.1:8899", true)]
+    [InlineData("--rpc-port=8899 --private-rpc", false)]
+    [InlineData("--rpc-port=8899 --no-port-check", false)]
+    public void An_RPC_that_Agave_checks_at_its_start_is_not_closed(string arguments, bool isRefused)
+    {
+        var open = WithValidator(new PolicySpec());
+        var closed = open.WithFirewall(RunningClusters.Rule("rpc", "8899-8900", "tcp", "10.0.0.0/24"));
+        var container = new JsonObject
+        {
+            ["name"] = ValidatorObjects.Container,
+            ["args"] = new JsonArray([.. arguments.Split(' ').Select(word => (JsonNode)word)]),
+        };
+        var pod = new PodView(new JsonObject { ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) } });
+
+        Assert.Equal(isRefused, ValidatorPortRefusals.Find(closed, Run(open)).Any());
+        Assert.Empty(ValidatorPortRefusals.Find(open, Run(open)));
+        Assert.Empty(ValidatorPortRefusals.Find(closed, Run(closed)));
+
+        ObservedState Run(DesiredState running)
+        {
+            var live = Sample.Converged(running);
+            return live with { Cluster = live.Cluster with { ValidatorPorts = [DeployedValidator.ReadPorts("w1", pod)] } };
+        }
     }
 
     private static ObservedState Open(DesiredState running)

@@ -196,6 +196,11 @@ internal sealed class ArgumentFindings(FinalPod pod)
                 "announces the RPC publicly, but the network policies block it for unknown senders",
                 "a private RPC, or policies.enabled: false"
             ),
+            { Name: AgaveOption.PublicRpc } when _arguments.IsRpcGuarded => Warning(
+                option,
+                $"announces the RPC, so Agave exits at its start unless Talos' firewall opens {_arguments.RpcPorts.Text}/tcp to everybody",
+                "a private RPC, or a NetworkRuleConfig for these ports in a config patch"
+            ),
             _ => null,
         };
 

@@ -58,11 +58,9 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         var isOpen =
             options[AgaveOption.RpcAddress].Any(address => address is not (AgaveArguments.Loopback or "localhost"))
             && !options.Contains(AgaveOption.PublicRpc);
-        return new(
-            node,
-            [.. Ports("--dynamic-port-range"), .. Ports("--gossip-port")],
-            isOpen ? Ports("--rpc-port").FirstOrDefault()?.First : null
-        );
+        var isChecked = !options.Contains("--private-rpc") && !options.Contains("--no-port-check");
+        var rpc = Ports("--rpc-port").FirstOrDefault()?.First;
+        return new(node, [.. Ports("--dynamic-port-range"), .. Ports("--gossip-port")], isOpen ? rpc : null, isChecked ? rpc : null);
 
         IEnumerable<PortRange> Ports(string name) =>
             options[name].Select(text => MiscFormats.TryPorts(text, out var ports) ? ports : null).OfType<PortRange>();

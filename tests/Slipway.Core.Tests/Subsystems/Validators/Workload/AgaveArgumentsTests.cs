@@ -219,6 +219,20 @@ public sealed class AgaveArgumentsTests
         Assert.Equal(isWarned, findings.Any(finding => finding.ToString().Contains("xdpSlot: follow", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(false, false)]
+    public void A_public_RPC_behind_Talos_firewall_is_reported(bool? hostFirewall, bool isReported)
+    {
+        var (spec, node) = s_cluster;
+        spec = spec with { Policies = spec.Policies with { Enabled = false, HostFirewall = hostFirewall } };
+        var request = new ValidatorRequest { Image = "agave:v4.2.1", Arguments = ["--public-rpc-address=192.0.2.1:8899"] };
+
+        var findings = ValidatorFindings.Check(spec, node, request, "cluster.yaml");
+
+        Assert.Equal(isReported, findings.Any(finding => finding.Message.Contains("Agave exits", StringComparison.Ordinal)));
+    }
+
     private static (string[] All, List<string> Errors) Render(
         string arguments,
         string tag = "v4.2.1",
