@@ -116,7 +116,8 @@ internal sealed class IngressRules(ClusterSpec spec, NodeSpec node)
         }
 
         yield return new(ForKubelet, Tcp, [InternalPorts.Kubelet], NodeGroup.All, [.. _operators, .. _pods]);
-        yield return new(ForNodes, Tcp, [InternalPorts.Health, InternalPorts.Hubble, InternalPorts.Metrics], NodeGroup.All, _pods);
+        PortRange[] cilium = [InternalPorts.Health, InternalPorts.Hubble, InternalPorts.Metrics, .. InternalPorts.ListMoved(spec)];
+        yield return new(ForNodes, Tcp, cilium, NodeGroup.All, _pods);
         yield return new("slipway-cilium-tunnel", Udp, [.. tunnels.Select(port => new PortRange(port, port))], NodeGroup.All, []);
         if (hasRpc)
         {

@@ -91,6 +91,23 @@ public sealed class LiveReachTests
         Assert.Equal(["2379/tcp"], groups[0].Internal);
     }
 
+    [Theory]
+    [InlineData("prometheus: {port: 9090}", 9090)]
+    [InlineData("operator: {prometheus: {port: 6942}}", 6942)]
+    [InlineData("envoy: {prometheus: {port: '9095'}}", 9095)]
+    [InlineData("hubble: {metrics: {port: 9091}}", 9091)]
+    [InlineData("hubble: {listenAddress: ':4344'}", 4344)]
+    [InlineData("clusterHealthPort: 4340", 4340)]
+    public void A_port_that_the_Helm_values_move_stays_internal(string values, int port)
+    {
+        var spec = s_bare.Spec with { Cilium = s_bare.Spec.Cilium with { ValuesOverride = values } };
+        var node = spec.Nodes[0];
+        var moved = new PortRange(port, port);
+
+        Assert.Contains(InternalPorts.For(spec, node), service => service.Ports == moved);
+        Assert.Contains(moved, new IngressRules(spec, node).ListClosing().Single(rule => rule.Name == IngressRules.ForNodes).Ports);
+    }
+
     [Fact]
     public void Verify_does_not_claim_closed_ports_if_the_spec_opens_them_on_one_node()
     {
