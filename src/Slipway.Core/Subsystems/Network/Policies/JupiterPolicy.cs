@@ -139,13 +139,14 @@ internal static class JupiterPolicy
 
     /// <summary>
     /// Expands each wildcard domain to match up to three labels. Cilium's '*' matches only one label, so <c>*.solana.com</c> would not
-    /// cover api.mainnet-beta.solana.com. A leading '**' is expanded alike, because it also matches only one label before Cilium 1.19.
+    /// cover api.mainnet-beta.solana.com. A leading '**' is expanded too, because it matches any depth only from Cilium 1.19 on.
     /// </summary>
     private static IEnumerable<string> Domains(PolicySpec policies) =>
         policies
-            .AllowedDomains.Select(domain => domain.StartsWith("**.", StringComparison.Ordinal) ? domain[1..] : domain)
-            .SelectMany(domain =>
-                domain.StartsWith("*.", StringComparison.Ordinal) ? (string[])[domain, $"*.{domain}", $"*.*.{domain}"] : [domain]
+            .AllowedDomains.SelectMany(domain =>
+                domain.Split('.', 2) is ["*" or "**", var parent]
+                    ? (string[])[domain, $"*.{parent}", $"*.*.{parent}", $"*.*.*.{parent}"]
+                    : [domain]
             )
             .Distinct(StringComparer.Ordinal);
 

@@ -83,12 +83,13 @@ public sealed class PolicySetTests
     }
 
     [Fact]
-    public void A_double_star_in_a_domain_means_the_same_as_a_single_star()
+    public void A_double_star_in_a_domain_matches_three_labels_on_every_Cilium_and_more_on_newer_ones()
     {
-        Assert.Equal(Render("*.solana.com"), Render("**.solana.com"));
+        var cluster = Clusters.Usual.WithPolicies(policies => policies with { AllowedDomains = ["**.solana.com"] });
 
-        static string Render(string domain) =>
-            Spec(Clusters.Usual.WithPolicies(policies => policies with { AllowedDomains = [domain] }), "slipway-jupiter").ToJsonString();
+        var policy = Spec(cluster, "slipway-jupiter").ToJsonString();
+
+        Assert.All(["*", "*.*", "*.*.*", "**"], stars => Assert.Contains($"\"{stars}.solana.com\"", policy, StringComparison.Ordinal));
     }
 
     [Fact]
