@@ -26,7 +26,7 @@ internal static class DraftRouting
         lines.Append(2, "hostRouting: auto");
         if (hasTunnel && machines.Any(machine => Address(machine.Cluster) is { } own && !Cidr.Host(own.Address).IsPrivate))
         {
-            lines.Comment(2, "The tunnel crosses public networks, so WireGuard encrypts and authenticates the traffic between pods.");
+            lines.Comment(2, "The tunnel crosses public networks, so WireGuard encrypts the traffic between pods.");
             lines.Append(2, "values: {encryption: {enabled: true, type: wireguard}}");
         }
         else if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)

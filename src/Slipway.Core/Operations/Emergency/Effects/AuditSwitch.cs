@@ -60,7 +60,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
             TargetKind = TargetKind.Release,
             Consequences =
             [
-                "all traffic that network policies blocked is allowed again, also that of your own policies",
+                "network policies stop blocking, also your own; only their rules for DNS names and HTTP stay in effect",
                 liftsBlock ? Lifted : "Talos' firewall stays as it is",
             ],
         };
