@@ -2,7 +2,7 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Refuses to suspend the network policies of other owners, unless the operator asked for audit mode.</summary>
+/// <summary>Refuses to suspend enforced network policies, unless the operator asked for audit mode.</summary>
 internal static class AuditModeRefusals
 {
     private const int MaxNamed = 3;
@@ -12,14 +12,16 @@ internal static class AuditModeRefusals
         var cluster = observed.Cluster;
         var isAudit = SuspendedPolicies.IsAudit(cluster) || CiliumPlanner.IsAudit(cluster.Release?.Values ?? []);
         var begins = CiliumPlanner.IsAudit(desired.CiliumValues) && !isAudit && cluster.Gaps.Release is null;
-        if (begins && SuspendedPolicies.ListAffected(cluster) is { Count: > 0 } policies && !AsksForAudit(desired.Spec))
+        var own = cluster.Objects.Keys.Where(PolicySet.IsPolicy).Select(id => $"{id}").Order(StringComparer.Ordinal);
+        List<string> policies = [.. SuspendedPolicies.ListAffected(cluster), .. own];
+        if (begins && policies.Count > 0 && !AsksForAudit(desired.Spec))
         {
             yield return new ChangeRefusal(
                 [],
-                $"audit mode would suspend network policies that Slipway does not own: {ShortList.Names(policies, MaxNamed)}",
+                $"audit mode would suspend enforced network policies: {ShortList.Names(policies, MaxNamed)}",
                 "policies.audit in the spec",
                 "no policies.audit, which means audit mode",
-                "set policies.audit: false to enforce these policies and Slipway's own, or policies.audit: true to suspend them"
+                "set policies.audit: false to enforce all network policies, or policies.audit: true to suspend them"
             )
             {
                 AllowsRollback = true,

@@ -25,8 +25,16 @@ public sealed class AuditModeRefusalsTests
     }
 
     [Fact]
-    public void A_cluster_without_such_policies_may_go_to_audit_mode() =>
-        Assert.Empty(ChangeRefusals.Find(Desired("{}"), Observe("{audit: false}")));
+    public void An_omitted_key_does_not_end_the_enforcement_of_Slipways_policies()
+    {
+        var refusal = Assert.Single(ChangeRefusals.Find(Desired("{}"), Observe("{audit: false}")));
+
+        Assert.Contains("slipway-", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_cluster_without_policies_may_go_to_audit_mode() =>
+        Assert.Empty(ChangeRefusals.Find(Desired("{}"), Observe("{enabled: false, audit: false}")));
 
     [Fact]
     public void Policies_are_suspended_by_the_release_or_by_switched_agents()
