@@ -38,7 +38,7 @@ public sealed class ManualEditTests(RealCluster cluster)
         var run = Directory.GetDirectories(cluster.Folder.At(".slipway/rehearsal/runs")).Max(StringComparer.Ordinal)!;
         Assert.Equal([PhaseIds.Policies, PhaseIds.Cilium], JournalReader.Effects(run).Select(effect => effect.Phase));
 
-        await cluster.ChangeSpecAsync("audit: false, ", "");
+        await cluster.ChangeSpecAsync("audit: false, ", "audit: true, ");
         await PlanAndRunAsync("policies.audit: false -> true");
 
         Task<string> KubectlAsync(params string[] arguments) => cluster.KubectlAsync("-n kube-system", arguments);

@@ -29,6 +29,9 @@ internal static class AuditModeRefusals
         }
     }
 
+    /// <summary>A spec that a program has built has no places, and no keys that it could omit.</summary>
     private static bool AsksForAudit(ClusterSpec spec) =>
-        spec.Places.ContainsKey("policies.audit") || CiliumPlanner.IsAudit(UserValues.Read(spec.Cilium, "cilium.values", []).Values);
+        spec.Places.Count == 0
+        || spec.Places.ContainsKey("policies.audit")
+        || CiliumPlanner.IsAudit(UserValues.Read(spec.Cilium, "cilium.values", []).Values);
 }
