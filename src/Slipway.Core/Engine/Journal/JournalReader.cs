@@ -11,6 +11,9 @@ public static class JournalReader
     /// <summary>The marker file in the directory of a run that took no lock, such as an emergency switch.</summary>
     internal const string UnlockedMark = "unlocked";
 
+    /// <summary>The marker file in the directory of a run of 'slipway policy audit'.</summary>
+    internal const string AuditMark = "audit-switch";
+
     /// <summary>The marker file in the directory of a failover attempt by the daemon.</summary>
     internal const string FailoverMark = "failover";
 
@@ -41,12 +44,11 @@ public static class JournalReader
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
-    /// <summary>True if 'slipway policy audit' has switched a Cilium agent since the run began.</summary>
-    internal static bool HasLaterAuditSwitch(StateFolder folder, string runFolder) =>
-        Runs(folder)
-            .SkipWhile(run => run != runFolder)
-            .Skip(1)
-            .Any(run => File.Exists(Path.Combine(run, UnlockedMark)) && HasEffect(run, PhaseIds.Cilium));
+    /// <summary>True if 'slipway policy audit' was started between the start of the run and now.</summary>
+    internal static bool HasLaterAuditSwitch(StateFolder folder, string runFolder, DateTimeOffset now) =>
+        RunFolders(folder)
+            .SkipWhile(run => run.Path != runFolder)
+            .Any(run => run.Started <= now && File.Exists(Path.Combine(run.Path, AuditMark)));
 
     internal static string? FindLastLockedRun(StateFolder folder, DateTimeOffset now) => LockedRuns(folder, now).LastOrDefault();
 

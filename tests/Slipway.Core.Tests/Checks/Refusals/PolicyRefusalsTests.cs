@@ -153,6 +153,8 @@ public sealed class PolicyRefusalsTests
 
     [Theory]
     [InlineData("--rpc-port=8899", true)]
+    // Only the WebSocket's port is closed.
+    [InlineData("--rpc-port=8898", true)]
     [InlineData("--rpc-port=8899 --public-rpc-address=192.0.2.1:8899", true)]
     [InlineData("--rpc-port=8899 --private-rpc", false)]
     [InlineData("--rpc-port=8899 --no-port-check", false)]
@@ -169,7 +171,8 @@ public sealed class PolicyRefusalsTests
 
         Assert.Equal(isRefused, ValidatorPortRefusals.Find(closed, Run(open)).Any());
         Assert.Empty(ValidatorPortRefusals.Find(open, Run(open)));
-        Assert.Empty(ValidatorPortRefusals.Find(closed, Run(closed)));
+Assert.Empty(ValidatorPortRefusals.Find(closed, Run(open.WithFirewall(RunningClusters.Rule("rpc", "8898-8900", "tcp", "10.0.0.0/24")))));
+        
 
         ObservedState Run(DesiredState running)
         {

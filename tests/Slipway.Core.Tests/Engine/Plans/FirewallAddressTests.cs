@@ -202,6 +202,31 @@ public sealed class FirewallAddressTests
         Assert.StartsWith("Talos' firewall would close port 4240 to cp2 (10.0.9.9)", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_own_rule_that_cuts_off_an_etcd_member_is_refused()
+    {
+        const string Rule = """
+            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: etcd, portSelector: {ports: [2380], protocol: tcp},
+             ingress: [{subnet: 10.0.0.0/25}]}
+            """;
+        var open = s_spec with { Policies = s_spec.Policies with { HostFirewall = false } };
+        var seen = Register(Desired(open));
+        seen = seen with { Cluster = seen.Cluster with { Etcd = [new("2", "cp2", ["https://10.0.9.9:2380"], IsLearner: false)] } };
+
+        var refusal = Assert.Single(FirewallRefusals.Find(Desired(open, Rule), seen));
+
+        Assert.StartsWith("Talos' firewall would close port 2380 to 10.0.9.9", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Another_machine_at_a_nodes_address_is_not_admitted()
+    {
+        var desired = Desired(s_spec).WithNode(s_spec.Nodes[1] with { Identity = new() { Uuid = Guid.NewGuid().ToString() } });
+        var seen = WithLinks(Register(Desired(s_spec)), "w1", "10.0.0.101/24", "9.0.0.7/24");
+
+        Assert.False(Admits(ConfigPlanner.Wanted(desired, s_spec.Nodes[0], seen), Kubelet, "9.0.0.7"));
+    }
+
     private static bool Admits(Sensitive config, int port, string address) =>
         FirewallChain.Read(s_spec, config).Admits("tcp", port, Cidrs.Single(address)!);
 

@@ -95,6 +95,10 @@ public sealed class RepairRulesTests
         Assert.Equal(reason, FindReason(Live(phase)));
     }
 
+    [Fact]
+    public void The_daemon_admits_no_machine_that_has_not_joined() =>
+        Assert.Equal("it admits a machine that has not joined", FindReason(Live(PhaseIds.Firewalls)));
+
     [Theory]
     [InlineData("deployed validator")]
     [InlineData("validator label in the live config")]

@@ -330,7 +330,8 @@ public sealed class NodeOperationsTests : RunTestBase
     [InlineData("unreachable", true)]
     [InlineData("blank", true)]
     [InlineData("runs in the cluster", false)]
-    public async Task An_admitted_address_is_vacant_unless_a_machine_of_the_cluster_responds_there(string machine, bool isVacant)
+    [InlineData("unreachable", false, "w2")]
+    public async Task An_admitted_address_is_vacant_unless_a_machine_of_the_cluster_may_have_it(string machine, bool isVacant, string? unseen = null)
     {
         var withSpare = FirewallSpecs.Desired(
             Spec with
@@ -342,9 +343,7 @@ public sealed class NodeOperationsTests : RunTestBase
         _spare.IsDead = machine == "unreachable";
         _spare.Config = machine == "blank" ? null : withSpare.Configs["w9"];
         var run = CreateContext();
-        foreach (var node in Spec.Nodes)
-        {
-            run.Facts.Nodes[node.Name] = Sample.Converged(withSpare).Nodes[node.Name] with { Links = [Subjects.Nic("eth0", null, 1500)] };
+        foreach (var node in Spec.Nodes.Where(node => node.Name != unseen)) { run.Facts.Nodes[node.Name] = Sample.Converged(withSpare).Nodes[node.Name] with { Links = [Subjects.Nic("eth0", null, 1500)] };
         }
 
         run.Facts.Cluster = run.Facts.Cluster with { Nodes = [] };

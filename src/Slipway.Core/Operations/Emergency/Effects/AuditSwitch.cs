@@ -70,7 +70,8 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
     private async Task<(StoppedEnforcement, bool IsWritten)> SwitchAsync(RunContext run, Plan plan, CancellationToken cancellationToken)
     {
         var started = run.Clock.Now;
-        run.Journal.Keep("plan.json", runner.PlanJson(plan));
+        run.Journal.Keep(JournalReader.AuditMark, "");
+run.Journal.Keep("plan.json", runner.PlanJson(plan));
         run.Log.Phase = PhaseIds.Cilium;
         // Write the spec first. Otherwise, the run after an interrupted switch would enforce the policies again.
         var isWritten = WriteSpec();
@@ -113,7 +114,8 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
     {
         var spec = run.Desired.Spec;
         var nodes = spec.Policies.HostFirewall is null ? ValidatorNodes.Find(spec) : [];
-        await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        // The new rules may admit addresses of running control planes that older rules lack, such as the virtual IP.
+        await NodeFacts.For(run).ObserveAsync(nodes.Count > 0 ? nodes.Union(spec.ControlPlanes) : [], ObservationDepth.Full, cancellationToken);
         var observed = run.Facts.Snapshot();
         var changes = FirewallPlanner.ReplaceRules(run.Wanted, observed).ToDictionary(change => change.Node.Name);
         var running = new LiveMembers(run.Wanted, observed).Running;
@@ -190,7 +192,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
 
         var phases = new RunPhases(
             new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
-            new(PhaseIds.Cilium, "Keep Cilium in audit mode", CiliumPlanner.Plan, run => CiliumPhase.For(run, throwIfHarmful: () => { }))
+            new(PhaseIds.Cilium, "Keep Cilium in audit mode", CiliumPlanner.Plan, CreateReleasePhase)
         )
         {
             // Like 'slipway xdp mode', record the edited spec, so that an operator whose checkout still enforces gets a warning.
@@ -199,5 +201,12 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
             Begin = FormerFiles.ExcludeFromRollback,
         };
         return new(new Plan(phases.Plan(readOnly.Desired, observed), []), phases);
+    }
+
+    private static Phase CreateReleasePhase(RunContext run)
+    {
+        // A node that is down is no failure of this run: the release does not depend on it, and the switch has reported it.
+        run.Skipped = null;
+        return CiliumPhase.For(run, throwIfHarmful: () => { });
     }
 }

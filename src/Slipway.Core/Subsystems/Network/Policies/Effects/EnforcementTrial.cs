@@ -32,7 +32,7 @@ internal sealed class EnforcementTrial(
 
     public static EnforcementTrial For(RunContext run) =>
         new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock, () =>
-            JournalReader.HasLaterAuditSwitch(run.Folder, run.Journal.Folder)
+            JournalReader.HasLaterAuditSwitch(run.Folder, run.Journal.Folder, run.Ports.Time.GetUtcNow())
         );
 
     /// <exception cref="SlipwayException">Unsafe: a node failed the trial. All nodes remain in audit mode.</exception>
