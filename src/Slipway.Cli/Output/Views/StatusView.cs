@@ -37,7 +37,11 @@ internal static class StatusView
 
             if (status.Reachable.Count > 0)
             {
-                Row("open ports", ReachGroup.Describe(status.Reachable), status.Reachable.All(group => group.Internal is []));
+                Row(
+                    "open ports",
+                    ReachGroup.Describe(status.Reachable),
+                    status.Reachable.All(group => group is { Internal: [], Unexpected: [] })
+                );
             }
 
             WriteFilters();

@@ -66,7 +66,7 @@ internal static class FirewallRefusals
         return (
             from peer in kubelets
                 .Select(address => (address, Port: InternalPorts.Health.First))
-                .Concat(etcd.Select(address => (address, Port: 2380)))
+                .Concat(etcd.Select(address => (address, Port: InternalPorts.EtcdPeers)))
             let range = Cidrs.Single(peer.address)
             where range is not null && live.Admits("tcp", peer.Port, range) && !wanted.Admits("tcp", peer.Port, range)
             select new ChangeRefusal(

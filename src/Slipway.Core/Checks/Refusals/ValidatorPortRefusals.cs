@@ -118,7 +118,7 @@ internal static class ValidatorPortRefusals
     }
 
     private static FirewallChain LiveFirewall(ClusterSpec spec, ObservedState observed, NodeSpec node) =>
-        FirewallChain.Read(spec, observed.Nodes.GetValueOrDefault(node.Name)?.Config ?? new Sensitive(""));
+        FirewallChain.Read(spec, observed.Nodes.GetValueOrDefault(node.Name)?.RunningConfig ?? new Sensitive(""));
 
     /// <summary>The firewalls between an unknown sender and a node. Cilium is null if it drops nothing.</summary>
     private sealed record Firewalls(NetworkEnd Stranger, NetworkEnd Node, PolicySimulation? Cilium, FirewallChain Talos)

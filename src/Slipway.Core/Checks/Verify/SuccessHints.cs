@@ -46,7 +46,6 @@ internal static class SuccessHints
         return id switch
         {
             "xdp" => FilterProtection.Missing.WithStep(spec, ValidatorNodes.Find(spec)[0]).Fix!,
-
             "policies" when policies.Gossip.Count < PolicySpec.MinGossipPorts =>
                 "set policies.gossip: 8000-8030, then run 'slipway up' and 'slipway policy enforce'",
             "policies" => "run 'slipway policy enforce'",

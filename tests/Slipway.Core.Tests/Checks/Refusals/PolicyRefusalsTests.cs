@@ -171,8 +171,9 @@ public sealed class PolicyRefusalsTests
 
         Assert.Equal(isRefused, ValidatorPortRefusals.Find(closed, Run(open)).Any());
         Assert.Empty(ValidatorPortRefusals.Find(open, Run(open)));
-Assert.Empty(ValidatorPortRefusals.Find(closed, Run(open.WithFirewall(RunningClusters.Rule("rpc", "8898-8900", "tcp", "10.0.0.0/24")))));
-        
+        Assert.Empty(
+            ValidatorPortRefusals.Find(closed, Run(open.WithFirewall(RunningClusters.Rule("rpc", "8898-8900", "tcp", "10.0.0.0/24"))))
+        );
 
         ObservedState Run(DesiredState running)
         {

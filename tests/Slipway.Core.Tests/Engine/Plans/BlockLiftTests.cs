@@ -65,7 +65,7 @@ public sealed class BlockLiftTests
     {
         var node = s_enforced.Nodes[1];
         var audited = s_enforced with { Policies = change(s_enforced.Policies with { Audit = true }) };
-        return BlockLift.FindObstacle(audited, node, Read(s_enforced), Read(audited), MemberAddresses.None);
+        return new BlockLift(audited, node, Read(s_enforced), Read(audited)).FindObstacle(MemberAddresses.None);
 
         FirewallChain Read(ClusterSpec spec) => FirewallChain.Read(spec, new Sensitive(Render(spec, node, patches)));
     }

@@ -1,8 +1,8 @@
-using Slipway.Core.Journal;
-using Slipway.Core.Leaving.Effects;
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
+using Slipway.Core.Journal;
+using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
@@ -49,7 +49,9 @@ public sealed class AuditSwitchTests : RunTestBase
     public async Task A_staged_config_is_not_discarded()
     {
         await EnforceAsync();
-        var staged = new Sensitive(Fake.Nodes["w2"].Config!.Reveal().Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal));
+        var staged = new Sensitive(
+            Fake.Nodes["w2"].Config!.Reveal().Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal)
+        );
         Fake.Nodes["w2"].Staged = staged;
 
         var stopped = await SwitchAsync();
@@ -130,7 +132,12 @@ public sealed class AuditSwitchTests : RunTestBase
         spec = spec with
         {
             Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
-            Nodes = [.. spec.Nodes.Select(node => node.Role == NodeRole.Worker ? node with { Profile = "agave" } : node with { Interface = new() { Name = "eth0" } })],
+            Nodes =
+            [
+                .. spec.Nodes.Select(node =>
+                    node.Role == NodeRole.Worker ? node with { Profile = "agave" } : node with { Interface = new() { Name = "eth0" } }
+                ),
+            ],
             Policies = spec.Policies with { Audit = false },
         };
         foreach (var node in spec.Nodes)

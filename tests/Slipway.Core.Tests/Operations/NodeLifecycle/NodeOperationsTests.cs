@@ -331,7 +331,11 @@ public sealed class NodeOperationsTests : RunTestBase
     [InlineData("blank", true)]
     [InlineData("runs in the cluster", false)]
     [InlineData("unreachable", false, "w2")]
-    public async Task An_admitted_address_is_vacant_unless_a_machine_of_the_cluster_may_have_it(string machine, bool isVacant, string? unseen = null)
+    public async Task An_admitted_address_is_vacant_unless_a_machine_of_the_cluster_may_have_it(
+        string machine,
+        bool isVacant,
+        string? unseen = null
+    )
     {
         var withSpare = FirewallSpecs.Desired(
             Spec with
@@ -343,7 +347,9 @@ public sealed class NodeOperationsTests : RunTestBase
         _spare.IsDead = machine == "unreachable";
         _spare.Config = machine == "blank" ? null : withSpare.Configs["w9"];
         var run = CreateContext();
-        foreach (var node in Spec.Nodes.Where(node => node.Name != unseen)) { run.Facts.Nodes[node.Name] = Sample.Converged(withSpare).Nodes[node.Name] with { Links = [Subjects.Nic("eth0", null, 1500)] };
+        foreach (var node in Spec.Nodes.Where(node => node.Name != unseen))
+        {
+            run.Facts.Nodes[node.Name] = Sample.Converged(withSpare).Nodes[node.Name] with { Links = [Subjects.Nic("eth0", null, 1500)] };
         }
 
         run.Facts.Cluster = run.Facts.Cluster with { Nodes = [] };

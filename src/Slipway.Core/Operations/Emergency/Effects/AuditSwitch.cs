@@ -71,7 +71,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
     {
         var started = run.Clock.Now;
         run.Journal.Keep(JournalReader.AuditMark, "");
-run.Journal.Keep("plan.json", runner.PlanJson(plan));
+        run.Journal.Keep("plan.json", runner.PlanJson(plan));
         run.Log.Phase = PhaseIds.Cilium;
         // Write the spec first. Otherwise, the run after an interrupted switch would enforce the policies again.
         var isWritten = WriteSpec();
@@ -115,7 +115,9 @@ run.Journal.Keep("plan.json", runner.PlanJson(plan));
         var spec = run.Desired.Spec;
         var nodes = spec.Policies.HostFirewall is null ? ValidatorNodes.Find(spec) : [];
         // The new rules may admit addresses of running control planes that older rules lack, such as the virtual IP.
-        await NodeFacts.For(run).ObserveAsync(nodes.Count > 0 ? nodes.Union(spec.ControlPlanes) : [], ObservationDepth.Full, cancellationToken);
+        await NodeFacts
+            .For(run)
+            .ObserveAsync(nodes.Count > 0 ? nodes.Union(spec.ControlPlanes) : [], ObservationDepth.Full, cancellationToken);
         var observed = run.Facts.Snapshot();
         var changes = FirewallPlanner.ReplaceRules(run.Wanted, observed).ToDictionary(change => change.Node.Name);
         var running = new LiveMembers(run.Wanted, observed).Running;
@@ -143,7 +145,7 @@ run.Journal.Keep("plan.json", runner.PlanJson(plan));
                 return null;
             }
 
-            if (BlockLift.FindObstacle(spec, node, live, FirewallChain.Read(spec, change.Config.Text), running) is { } obstacle)
+            if (new BlockLift(spec, node, live, FirewallChain.Read(spec, change.Config.Text)).FindObstacle(running) is { } obstacle)
             {
                 return $"{obstacle}; review that with 'slipway plan', and run 'slipway up'";
             }

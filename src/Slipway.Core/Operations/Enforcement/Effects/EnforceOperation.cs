@@ -94,17 +94,20 @@ internal static class EnforceOperation
         var isFirstHostPolicy = !hasPolicies && enforcement.Guarded.Count > 0;
 
         List<PhaseDefinition> phases = [.. up];
-        var start = phases.FindIndex(phase => phase.Planner is not null);
-        if (edit is not null)
-        {
-            phases.Insert(start, DeparturePhases.WriteSpec(edit));
-        }
+        List<PhaseDefinition> first = [];
 
         // The run tests again when it has changed the firewall.
         if (hasPolicies && enforcement.Guarded.FindAll(node => isReleaseInAudit || auditing.Contains(node)) is [_, ..] tested)
         {
-            phases.Insert(start, CreateTrial(tested));
+            first.Add(CreateTrial(tested));
         }
+
+        if (edit is not null)
+        {
+            first.Add(DeparturePhases.WriteSpec(edit));
+        }
+
+        phases.InsertRange(phases.FindIndex(phase => phase.Planner is not null), first);
 
         // If the Helm release is in audit mode, its upgrade tests the policies and restarts the agents.
         if (!isReleaseInAudit && isFirstHostPolicy)

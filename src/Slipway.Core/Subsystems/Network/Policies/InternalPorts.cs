@@ -13,6 +13,8 @@ internal sealed record InternalPort(string Service, string Protocol, PortRange P
 /// </summary>
 internal static class InternalPorts
 {
+    public const int EtcdPeers = 2380;
+
     private static readonly string[] s_portValues =
     [
         "clusterHealthPort",

@@ -1,10 +1,10 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Journal;
-using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Tests.Engine.Plans;
 using Slipway.MachineConfig;
 using Slipway.Testing.Simulation.Fakes;
@@ -48,7 +48,9 @@ public sealed class FirewallsPhaseTests : RunTestBase
     [Fact]
     public async Task Neither_a_node_with_a_staged_config_nor_another_machine_gets_the_rules()
     {
-        Fake.Nodes["w1"].Staged = new Sensitive(Fake.Nodes["w1"].Config!.Reveal().Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal));
+        Fake.Nodes["w1"].Staged = new Sensitive(
+            Fake.Nodes["w1"].Config!.Reveal().Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal)
+        );
         Fake.Desired = Fake.Desired.WithNode(Fake.Nodes["w2"].Spec with { Identity = new() { Uuid = Guid.NewGuid().ToString() } });
 
         await ChangeRulesAsync();

@@ -76,8 +76,15 @@ internal sealed class OpenPorts(IReadOnlyList<PortState> states)
 
 /// <summary>The ports that an unknown sender can reach on a group of nodes, as 'slipway status' reports them.</summary>
 /// <param name="Open">The ports that are not known to be closed; null if the nodes were not read.</param>
-/// <param name="Internal">The internal ports among them, and those that a sender reaches although the spec does not admit it.</param>
-internal sealed record ReachGroup(IReadOnlyList<string> Nodes, string Summary, IReadOnlyList<string>? Open, IReadOnlyList<string>? Internal)
+/// <param name="Internal">The internal ports among them.</param>
+/// <param name="Unexpected">The internal ports that some other source reaches although the spec does not admit it.</param>
+internal sealed record ReachGroup(
+    IReadOnlyList<string> Nodes,
+    string Summary,
+    IReadOnlyList<string>? Open,
+    IReadOnlyList<string>? Internal,
+    IReadOnlyList<string>? Unexpected
+)
 {
     private const int MaxNamed = 5;
 
@@ -108,12 +115,12 @@ internal sealed record ReachGroup(IReadOnlyList<string> Nodes, string Summary, I
     {
         if (reach.FindOpenPorts(node) is not { } open)
         {
-            return new([node.Name], "unknown", null, null);
+            return new([node.Name], "unknown", null, null, null);
         }
 
         var exposures = wanted is null ? [] : reach.FindExposures(node, wanted)!.Where(exposure => !exposure.IsStranger).ToList();
         var notes = exposures.Select(exposure => $", and {exposure.Source} reaches {exposure.Service.Service}");
         var ports = exposures.Select(exposure => $"{exposure.Port}/{exposure.Service.Protocol}");
-        return new([node.Name], open.Summary + string.Concat(notes), open.All, [.. open.Internal, .. ports]);
+        return new([node.Name], open.Summary + string.Concat(notes), open.All, open.Internal, [.. ports]);
     }
 }

@@ -88,7 +88,8 @@ public sealed class LiveReachTests
         var groups = ReachGroup.List(reach, s_desired.Spec.Nodes, node => s_desired.Configs[node.Name]);
 
         Assert.Equal("all but the internal ports, and 64.0.0.0 reaches etcd", groups[0].Summary);
-        Assert.Equal(["2379/tcp"], groups[0].Internal);
+        Assert.Equal(["2379/tcp"], groups[0].Unexpected);
+        Assert.Empty(groups[0].Internal!);
     }
 
     [Theory]
