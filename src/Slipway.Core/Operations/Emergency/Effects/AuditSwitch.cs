@@ -205,7 +205,7 @@ internal sealed class AuditSwitch(OperationRunner runner, SpecEdit? edit)
         return new(new Plan(phases.Plan(readOnly.Desired, observed), []), phases);
     }
 
-    private static Phase CreateReleasePhase(RunContext run)
+    private static CiliumPhase CreateReleasePhase(RunContext run)
     {
         // A node that is down is no failure of this run: the release does not depend on it, and the switch has reported it.
         run.Skipped = null;

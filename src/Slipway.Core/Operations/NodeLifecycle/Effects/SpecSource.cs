@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Files;
 using Slipway.Core.Leaving.Effects;
 
 namespace Slipway.Core.Operating;

@@ -2,7 +2,6 @@ using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Tests.Engine.Plans;
