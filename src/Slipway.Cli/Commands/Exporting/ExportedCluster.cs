@@ -70,6 +70,16 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
 
         var seen = desired.Spec.Nodes.Zip(cluster.Nodes).ToDictionary(pair => pair.First.Name, pair => pair.Second.Seen);
         var observed = new ObservedState(seen, cluster.Cluster, new LocalObservation());
+        if (MissingExtensions.Find(desired, observed).FirstOrDefault() is { } refusal)
+        {
+            throw TextFiles.Bad(
+                access.Path,
+                $"{refusal}",
+                "a stock or Image Factory installer, to which Slipway can add the XDP filter",
+                "run 'slipway import --filter guard', and then 'slipway extension installer', which builds a replacement"
+            );
+        }
+
         var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, observed));
         string[] enforced = cluster.DefersOwnPolicies ? [cluster.DescribeForeignPolicies()] : [];
         return new(desired, [.. nodes], new(access, cluster))

@@ -12,6 +12,8 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
 {
     private static readonly ReleaseVersion s_limitsWithoutStake = new(0, 7, 0);
 
+    private static readonly ReleaseVersion s_asksValidator = new(0, 8, 0);
+
     public static FilterProtection Missing { get; } =
         new(FilterState.Missing, $"the node booted an image without the extension {FilterExtension.Name}");
 
@@ -34,6 +36,9 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     public string Label =>
         State == FilterState.ProtectingWithPriority ? "protecting with priority for stake" : $"{State}".ToLowerInvariant();
 
+    /// <summary>Says where and why the filter runs at tc instead of XDP; null if it does not.</summary>
+    private string? AtTc { get; init; }
+
     /// <summary>True if the agent has a fault that changing the filter's mode or the node's image does not fix.</summary>
     private bool IsFaulty { get; init; }
 
@@ -47,6 +52,9 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     /// <summary>True for a version of the extension that drops a flood only with a fresh stake table that lists the node.</summary>
     public static bool NeedsStakeTable(string? version) =>
         ReleaseVersion.TryParse(version ?? "", out var found) && found < s_limitsWithoutStake;
+
+    /// <summary>True for a version of the extension that asks the node's validator for stake only if xdp.stake names it.</summary>
+    public static bool NeedsStakeKey(string? version) => ReleaseVersion.TryParse(version ?? "", out var found) && found < s_asksValidator;
 
     public static FilterProtection Decide(NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Boot.Installing: false }
@@ -101,7 +109,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             ),
             _ => new(FilterState.Protecting, $"without priority for stake ({agent.StakeProblem})"),
         };
-        return protection with { NeedsUpgrade = isHindered, IsAgentOld = !agent.LimitsWithoutStake };
+        return protection with { NeedsUpgrade = isHindered, IsAgentOld = !agent.LimitsWithoutStake, AtTc = agent.AtTc };
     }
 
     /// <summary>Suggests how to upgrade a node to the filter extension that ships with this Slipway.</summary>
@@ -123,15 +131,18 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     public FilterProtection WithStep(ClusterSpec spec, NodeSpec node) =>
         DropsFloods || !ValidatorNodes.Contains(node) ? this : this with { Step = SuggestStep(spec, node) };
 
-    public override string ToString() =>
-        (State, Cause) switch
+    public override string ToString()
+    {
+        var state = (State, Cause) switch
         {
             (_, null) => Label,
             (FilterState.Protecting, _) => $"{Label}, {Cause}",
             _ => $"{Label}: {Cause}",
         };
+        return AtTc is null ? state : $"{state}; {AtTc}";
+    }
 
-    private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
+    public static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
         NodeImage.AcceptsArchive(spec.TalosOf(node)) ? InstallerTag.Command : InstallerTag.PushCommand;
 
     /// <summary>
@@ -204,6 +215,9 @@ internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasF
 
     /// <summary>True if the filter is attached to at least one interface.</summary>
     public bool IsAttached { get; init; }
+
+    /// <summary>Says where and why the filter runs at tc instead of XDP; null if it does not.</summary>
+    public string? AtTc { get; init; }
 
     /// <summary>Why the attached filter applies no rate limits in any mode; null if there is no such fault.</summary>
     public string? Fault { get; init; }

@@ -11,7 +11,8 @@ public static class UpgradeRefusals
 {
     /// <summary>Returns a refusal for each planned upgrade that must not happen.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        Find(UpgradePlanner.BeforeConfig(desired, observed).Concat(UpgradePlanner.AfterConfig(desired, observed)), desired, observed);
+        Find(UpgradePlanner.BeforeConfig(desired, observed).Concat(UpgradePlanner.AfterConfig(desired, observed)), desired, observed)
+            .Concat(MissingExtensions.Find(desired, observed));
 
     internal static IEnumerable<ChangeRefusal> Find(IEnumerable<PlannedAction> upgrades, DesiredState desired, ObservedState observed)
     {
