@@ -136,9 +136,13 @@ internal sealed class TalosconfigOptions(string purpose)
             return null;
         }
 
-        var hasSpec = LoadedSpec.Exists(context);
-        return AreGiven(context) || (!hasSpec && TalosconfigNodes.FindDefaultPath(context) is not null) ? Open(context, nodes) : null;
+        return ReplacesSpec(context) ? Open(context, nodes) : null;
     }
+
+    /// <summary>True if an option selects a talosconfig, or if there is a talosconfig and no spec.</summary>
+    public bool ReplacesSpec(CommandContext context) =>
+        AreGiven(context)
+        || (context.Settings.File is null && !LoadedSpec.Exists(context) && TalosconfigNodes.FindDefaultPath(context) is not null);
 
     /// <param name="others">Additional options to reject.</param>
     public void ThrowIfGiven(CommandContext context, string reason, params IEnumerable<Option> others)

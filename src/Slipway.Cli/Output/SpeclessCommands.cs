@@ -19,6 +19,8 @@ internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyL
         "xdp report",
         "xdp peers",
         "xdp explain",
+        "xdp mode observe",
+        "xdp mode off",
         "doctor",
         "flows",
         "support",

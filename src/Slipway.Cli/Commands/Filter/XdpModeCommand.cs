@@ -16,12 +16,20 @@ internal sealed class XdpModeCommand : OperationCommand
             + "packets and detach the XDP program"
     );
 
+    private readonly NodesOption _nodes = NodesOption.ForFinding();
+
+    private readonly TalosconfigOptions _talosconfig = new("for the modes observe and off: use this talosconfig instead of a spec");
+
     public XdpModeCommand()
         : base(
             "mode",
             "Change the XDP filter's mode. Shows a plan and asks for approval, then updates the spec and applies "
                 + "only the XDP filter's settings"
-        ) => Arguments.Add(_mode);
+        )
+    {
+        Arguments.Add(_mode);
+        AddOptions([_nodes, .. _talosconfig.All]);
+    }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -35,12 +43,23 @@ internal sealed class XdpModeCommand : OperationCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var mode = context.Get(_mode);
+        var isEmergency = mode is FilterMode.Observe or FilterMode.Off;
+        if (isEmergency && _talosconfig.ReplacesSpec(context))
+        {
+            await using var described = await _talosconfig.OpenWholeAsync(context, _nodes, cancellationToken);
+            return await SwitchAsync(
+                context,
+                mode,
+                await PrepareAsync(context, mode, described, source: null, cancellationToken),
+                [],
+                cancellationToken
+            );
+        }
+
+        _talosconfig.ThrowIfGiven(context, "works only without a spec, and only with the modes observe and off", _nodes);
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var source = ClusterSession.Source(context, input);
-        if (
-            mode is FilterMode.Observe or FilterMode.Off
-            && await SwitchAtOnceAsync(context, mode, input, source, cancellationToken) is { } code
-        )
+        if (isEmergency && await SwitchAtOnceAsync(context, mode, input, source, cancellationToken) is { } code)
         {
             return code;
         }
@@ -63,15 +82,30 @@ internal sealed class XdpModeCommand : OperationCommand
     {
         List<Diagnostic> unread = [];
         await using var session = ClusterSession.OpenInEmergency(context, input, unread, out var isWhole);
-        var change =
-            mode == FilterMode.Off
-                ? await ObserveSwitch.PrepareOffAsync(session.Operations(context), source, cancellationToken)
-                : await ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
-        if (!change.MayHaveFilters && isWhole)
-        {
-            return null;
-        }
+        var change = await PrepareAsync(context, mode, session, source, cancellationToken);
+        return change.MayHaveFilters || !isWhole ? await SwitchAsync(context, mode, change, unread, cancellationToken) : null;
+    }
 
+    private static Task<ObserveSwitch> PrepareAsync(
+        CommandContext context,
+        FilterMode mode,
+        ClusterSession session,
+        SpecSource? source,
+        CancellationToken cancellationToken
+    ) =>
+        mode == FilterMode.Off
+            ? ObserveSwitch.PrepareOffAsync(session.Operations(context), source, cancellationToken)
+            : ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
+
+    /// <param name="unread">The errors of the nodes that could not be read from the spec.</param>
+    private async Task<int> SwitchAsync(
+        CommandContext context,
+        FilterMode mode,
+        ObserveSwitch change,
+        List<Diagnostic> unread,
+        CancellationToken cancellationToken
+    )
+    {
         if (IsDryRun(context))
         {
             Print(context, change.Proposal);

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Leaving.Effects;
 
 namespace Slipway.Core.Operating;
 
@@ -14,13 +15,15 @@ public sealed class ObserveSwitch
 {
     internal const string Unchanged = "No changes to the filter's settings; other settings were not checked.";
 
+    private static readonly TimeSpan s_recordTimeout = TimeSpan.FromSeconds(5);
+
     private readonly OperationRunner _runner;
-    private readonly SpecSource _source;
+    private readonly SpecSource? _source;
     private readonly FilterSettingsChange _change;
     private readonly FilterMode _mode;
     private readonly IFacts _seen;
 
-    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode, IFacts seen)
+    private ObserveSwitch(OperationRunner runner, SpecSource? source, FilterSettingsChange change, FilterMode mode, IFacts seen)
     {
         _runner = runner;
         _source = source;
@@ -44,13 +47,11 @@ public sealed class ObserveSwitch
     /// Prepares the switch to observe mode for the validator nodes, or for all nodes if the spec has errors and the validator nodes are
     /// unknown.
     /// </summary>
-    public static async Task<ObserveSwitch> PrepareAsync(OperationRunner runner, SpecSource source, CancellationToken cancellationToken)
+    /// <param name="source">Null if the cluster has no spec.</param>
+    public static async Task<ObserveSwitch> PrepareAsync(OperationRunner runner, SpecSource? source, CancellationToken cancellationToken)
     {
-        var validators = SpecReader
-            .Read(source.File, source.Text)
-            .Spec?.Nodes.Where(ValidatorNodes.Contains)
-            .Select(node => node.Name)
-            .ToHashSet();
+        var spec = source is null ? null : SpecReader.Read(source.File, source.Text).Spec;
+        var validators = spec?.Nodes.Where(ValidatorNodes.Contains).Select(node => node.Name).ToHashSet();
         var nodes = runner.Desired.Spec.Nodes.Where(node => validators?.Contains(node.Name) != false).ToList();
         var readOnly = runner.ReadOnlyContext();
         var change = await FilterSettingsChange.PrepareAsync(
@@ -69,7 +70,7 @@ public sealed class ObserveSwitch
     /// <summary>Prepares the switch to 'off' for all nodes, because an agent runs on every node whose image has the extension.</summary>
     internal static async Task<ObserveSwitch> PrepareOffAsync(
         OperationRunner runner,
-        SpecSource source,
+        SpecSource? source,
         CancellationToken cancellationToken
     )
     {
@@ -114,6 +115,7 @@ public sealed class ObserveSwitch
         var date = run.Clock.Time.GetUtcNow();
         var started = run.Clock.Now;
         IReadOnlyDictionary<string, string> problems;
+        SpecEdit? written = null;
         try
         {
             problems = await _change.SendAsync(run, cancellationToken);
@@ -123,8 +125,13 @@ public sealed class ObserveSwitch
             // Write the spec even if the wait for an agent is interrupted. Otherwise the next run would restore the old mode.
             if (MayHaveFilters)
             {
-                WriteSpec();
+                written = WriteSpec();
             }
+        }
+
+        if (written is not null)
+        {
+            await RecordAsync(run, written, cancellationToken);
         }
 
         var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
@@ -137,11 +144,22 @@ public sealed class ObserveSwitch
         );
     }
 
-    private void WriteSpec()
+    /// <returns>Null if no spec was written.</returns>
+    private SpecEdit? WriteSpec()
     {
+        if (_source is null)
+        {
+            _runner.Warn(
+                $"your own config patches still have the old mode; set \"mode\": \"{ModeName}\" there before you apply them again"
+            );
+            return null;
+        }
+
         try
         {
-            FilterModeOperation.Edit(_source, _mode).Write();
+            var edit = FilterModeOperation.Edit(_source, _mode);
+            edit.Write();
+            return edit;
         }
         catch (Exception error) when (error is SlipwayException or BadInputException)
         {
@@ -149,6 +167,25 @@ public sealed class ObserveSwitch
                 $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: {ModeName}' there: "
                     + error.Message
             );
+            return null;
+        }
+    }
+
+    /// <summary>Records the edited spec in the cluster, so that an operator whose checkout has the old mode gets a warning.</summary>
+    private async Task RecordAsync(RunContext run, SpecEdit edit, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(s_recordTimeout, run.Ports.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            var edited = run.For(await _source!.Build(_source.Read(edit.After)));
+            await SpecHistoryStore.For(edited).RecordAsync(changesCluster: true, appliesAll: false, linked.Token);
+        }
+        catch (Exception error)
+            when (error is SlipwayException or BadInputException or OperationCanceledException or IOException or UnauthorizedAccessException
+            )
+        {
+            // The switch has worked. It must not depend on Kubernetes, or on a spec without errors.
         }
     }
 }
