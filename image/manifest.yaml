@@ -4,7 +4,7 @@ version: v1alpha1
 metadata:
   name: slipway-xdp
   # Raise it when the filter or the agent changes (see README.md). It shows in `talosctl get extensions` and in `slipway status`.
-  version: 0.7.1
+  version: 0.8.0
   author: Slipway
   description: |
     A stake-aware XDP filter for Solana validators and the agent that loads it, before Kubernetes starts.

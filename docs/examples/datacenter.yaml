@@ -20,7 +20,6 @@ policies:
     exporter: {from: [operators]}
 xdp:
   mode: guard
-  stake: {rpc: "http://127.0.0.1:8899"}
 daemon:
   policy: repair
 patches:

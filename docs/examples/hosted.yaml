@@ -17,7 +17,6 @@ policies:
   gossip: 8000-8030
 xdp:
   mode: guard
-  stake: {rpc: "http://127.0.0.1:8899"}
 patches:
   # For scheduled etcd backups: Talos issues a certificate to the backup pods, and its firewall allows pods to reach the Talos API.
   controlPlane:

@@ -20,7 +20,6 @@ policies:
   gossip: 8000-8030
 xdp:
   mode: guard # drops floods
-  stake: {rpc: "http://127.0.0.1:8899"} # gives staked senders priority
 
 profiles:
   validator-64:

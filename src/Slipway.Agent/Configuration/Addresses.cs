@@ -7,6 +7,14 @@ namespace Slipway.Agent.Configuration;
 internal static class Addresses
 {
     /// <summary>
+    /// Parses an address and port. Rejects an IPv6 scope ID ("%1"), because packets carry none and one address would count as several.
+    /// </summary>
+    public static IPEndPoint? ParseSocket(string? socket) =>
+        socket is not null && !socket.Contains('%', StringComparison.Ordinal) && IPEndPoint.TryParse(socket, out var endPoint)
+            ? endPoint
+            : null;
+
+    /// <summary>
     /// Parses only four decimal octets, or IPv6 without a scope ID. IPAddress.TryParse alone also accepts 1, 0x7f.1 and 010.0.0.1.
     /// </summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out IPAddress? address)

@@ -22,9 +22,7 @@ internal sealed record AgentConfig
 
     public IReadOnlyList<PortConfig> Ports { get; init; } = PortConfig.Defaults;
 
-    /// <summary>
-    /// Whether to learn port roles from this node's gossip contact info. Applies only if the local validator is the stake source.
-    /// </summary>
+    /// <summary>Whether to learn port roles from the node's validator.</summary>
     public bool LearnPorts { get; init; } = true;
 
     /// <summary>The destination addresses to filter. Empty means the addresses of the guarded interfaces.</summary>
@@ -47,8 +45,15 @@ internal sealed record AgentConfig
 
     public LimitsConfig Limits { get; init; } = new();
 
-    /// <summary>The source of stake data. If null, no sender is prioritized by stake.</summary>
+    /// <summary>The source of stake data. If null, the source is <see cref="Validator"/>.</summary>
     public StakeConfig? Stake { get; init; }
+
+    /// <summary>The RPC of the node's validator, which may not run; null if the filter is off, or no port has the role rpc.</summary>
+    public StakeConfig? Validator =>
+        Stake is { IsOwnValidator: true } ? Stake
+        : Mode != FilterMode.Off && Ports.FirstOrDefault(port => port.Role == PortRole.Rpc) is { } rpc
+            ? new StakeConfig { Rpc = new Uri($"http://127.0.0.1:{rpc.Ports.First}") }
+        : null;
 
     /// <summary>Minutes without an agent heartbeat after which the XDP program stops rate limiting unknown senders.</summary>
     public int HeartbeatMinutes { get; init; } = 5;

@@ -19,9 +19,7 @@ internal sealed record StakeConfig
     /// <summary>The minimum stake, in SOL, for a node to count as staked.</summary>
     public long MinimumSol { get; init; } = 1;
 
-    /// <summary>
-    /// How long ports and the shred version stay trusted after the last valid response. A validator restart can change them.
-    /// </summary>
+    /// <summary>How long a stake table counts as current after the last valid response.</summary>
     public TimeSpan TrustedFor => 5 * Refresh;
 
     /// <summary>True for the RPC of the validator on this node.</summary>

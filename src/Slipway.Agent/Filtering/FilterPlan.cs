@@ -39,16 +39,17 @@ internal sealed record FilterPlan
     /// </summary>
     public bool IsInStakeTable { get; init; }
 
-    public static FilterPlan Create(AgentConfig config, StakeTable stake, IReadOnlyList<IPAddress> interfaceAddresses)
+    public static FilterPlan Create(
+        AgentConfig config,
+        StakeTable stake,
+        IReadOnlyList<IPAddress> interfaceAddresses,
+        OwnContact? validator = null
+    )
     {
         var own = OwnAddressesOf(config, interfaceAddresses);
         var isInTable = stake.Has(own);
-        // Wrong ports would drop valid packets, so trust only the local validator's contact info. Check its address too, because the
-        // identity may be running on another machine with other ports.
-        var contact =
-            config.Stake is { IsOwnValidator: true } && stake.Own is { } found && found.Ports.Any(port => own.Contains(port.Address))
-                ? found
-                : null;
+        // The validator's identity may be running on another machine, with other ports.
+        var contact = validator?.Ports.Any(port => own.Contains(port.Address)) == true ? validator : null;
         var ports = PortsOf(config, contact?.Ports.Where(port => own.Contains(port.Address)) ?? []);
         var awaitsTable = config is { Mode: FilterMode.Guard, Stake: not null } && !isInTable;
         return new FilterPlan

@@ -25,10 +25,10 @@ internal interface IDataplane : IDisposable
     void Beat();
 
     /// <summary>
-    /// Scales the rate limit of each flooded pool (a rate limit shared by a group of senders) by the given factor. In guard mode, only
-    /// these pools and bans are enforced. Never throws.
+    /// Sets the rate limits of the flooded pools. In guard mode, only these pools and bans are enforced. Never throws.
     /// </summary>
-    void SetFloods(IReadOnlyDictionary<PoolId, double> shares);
+    /// <param name="floods">Null for a pool that has no rate limits, and in which only invalid packets are dropped.</param>
+    void SetFloods(IReadOnlyDictionary<PoolId, LimitStatus?> floods);
 
     /// <summary>
     /// Returns the number of frames lost because the interface's RX ring was full, or null if the interface no longer exists.

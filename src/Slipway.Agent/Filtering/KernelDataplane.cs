@@ -24,7 +24,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
     private XdpSlotPoller? _pacer;
     private PeerTableFill? _fill;
     private FilterPlan? _inForce;
-    private IReadOnlyDictionary<PoolId, double> _shares = new Dictionary<PoolId, double>();
+    private IReadOnlyDictionary<PoolId, LimitStatus?> _floods = new Dictionary<PoolId, LimitStatus?>();
     private bool _isOff;
 
     public TableStatus? Tables =>
@@ -72,7 +72,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
             // Set the mode last, so that a new filter passes all packets until its tables are complete.
             _inForce = plan;
-            SetFloods(_shares);
+            SetFloods(_floods);
         }
     }
 
@@ -109,19 +109,21 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Beat() => _node?.Filter.Beat();
 
-    public void SetFloods(IReadOnlyDictionary<PoolId, double> shares)
+    public void SetFloods(IReadOnlyDictionary<PoolId, LimitStatus?> floods)
     {
-        _shares = shares;
+        _floods = floods;
         if (_node is not { Filter: var filter } || _inForce is not { Mode: var mode })
         {
             return;
         }
 
-        filter.ScalePools(shares);
+        filter.LimitPools(
+            floods.Values.OfType<LimitStatus>().ToDictionary(limit => new PoolId(limit.Role, limit.Group), PlannedPolicy.Convert)
+        );
         // Keep the order of the two steps in each branch. Otherwise the program would briefly enforce the rate limits of all pools.
         if (mode == FilterMode.Guard)
         {
-            filter.SparePools(PoolId.All.Where(pool => !shares.ContainsKey(pool)));
+            filter.SparePools(PoolId.All.Where(pool => !floods.ContainsKey(pool)));
             filter.Mode = FilterMode.Enforce;
         }
         else

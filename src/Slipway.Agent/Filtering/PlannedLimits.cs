@@ -41,12 +41,12 @@ internal static class PlannedLimits
             var pool = Choose(role, group, LimitScope.Total);
             var newcomers = group == PeerGroup.Unknown ? Choose(role, group, LimitScope.Newcomers).Limit : null;
             var reserves = PeerReserves.Beside(pool);
-            var isSourceSoft = group == PeerGroup.Unknown && !cap.IsConfigured && pool.Limit is not null;
-
-            // Without this node in the stake table, unknown senders may be validators, for which the default per-sender limit is too low.
-            // In that case, apply the limit only if the operator configured it, or if it is soft (may be exceeded while the shared limit
-            // has room).
-            var source = isOurs || isSourceSoft || cap.IsConfigured ? cap.Limit : null;
+            // Without a current stake table, unknown senders may be validators, for which the default limit of one sender is too low. That
+            // limit is then soft: a sender may exceed it while the pool has room.
+            var mayBeValidator = !isOurs || !isCurrent;
+            var isDefaultForUnknown = group == PeerGroup.Unknown && !cap.IsConfigured;
+            var isSourceSoft = isDefaultForUnknown && pool.Limit is not null && (mayBeValidator || LimitTable.WaitsForLoss(role));
+            var source = isDefaultForUnknown && !isOurs && !isSourceSoft ? null : cap.Limit;
             return new LimitStatus
             {
                 Role = role,

@@ -1,6 +1,7 @@
 using Slipway.Agent.Configuration;
 using Slipway.Xdp;
 using Slipway.Xdp.Maps;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Filtering;
 
@@ -21,20 +22,20 @@ internal static class PlannedPolicy
             QuarantineQueue = config.Quarantine?.Queue ?? FilterPolicy.Empty.QuarantineQueue,
         };
 
+    public static RoleLimits Convert(LimitStatus limit) =>
+        new(Bucket(limit.SourceRate, limit.SourceBurst), Bucket(limit.TotalRate, limit.TotalBurst))
+        {
+            Newcomers = Bucket(limit.NewcomerRate, limit.NewcomerBurst),
+            IsFlat = limit.IsFlat,
+            IsSourceSoft = limit.IsSourceSoft,
+            ProtectsQuietPorts = limit.ProtectsQuietPorts,
+            Reserves = Bucket(limit.ReservesRate, limit.ReservesBurst),
+            LeastReserve = Bucket(limit.LeastReserveRate, limit.LeastReserveBurst),
+        };
+
     private static Dictionary<(PortRole, PeerGroup), RoleLimits> Limits(FilterPlan plan, AgentConfig config)
     {
-        var limits = plan.Limits.ToDictionary(
-            limit => (limit.Role, limit.Group),
-            limit => new RoleLimits(Bucket(limit.SourceRate, limit.SourceBurst), Bucket(limit.TotalRate, limit.TotalBurst))
-            {
-                Newcomers = Bucket(limit.NewcomerRate, limit.NewcomerBurst),
-                IsFlat = limit.IsFlat,
-                IsSourceSoft = limit.IsSourceSoft,
-                ProtectsQuietPorts = limit.ProtectsQuietPorts,
-                Reserves = Bucket(limit.ReservesRate, burst: null),
-                LeastReserve = Bucket(limit.LeastReserveRate, limit.LeastReserveBurst),
-            }
-        );
+        var limits = plan.Limits.ToDictionary(limit => (limit.Role, limit.Group), Convert);
         if (config.Quarantine?.PacketsPerSecond is { } rate)
         {
             // The program reads the quarantine's rate limit from this entry. The burst is small so that it cannot fill a socket buffer.

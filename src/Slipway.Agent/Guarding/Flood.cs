@@ -1,3 +1,6 @@
+using Slipway.Xdp.Limits;
+using Slipway.Xdp.Status;
+
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
@@ -6,12 +9,6 @@ namespace Slipway.Agent.Guarding;
 /// </summary>
 internal sealed class Flood(string cause, TimeProvider time)
 {
-    /// <summary>
-    /// The lowest factor (<see cref="Share"/>) applied to a pool's rate limit. A minimum is needed because the packet loss may have a cause
-    /// that no rate limit can fix. One eighth still allows normal mainnet traffic.
-    /// </summary>
-    public const double MinShare = 1.0 / 8;
-
     /// <summary>
     /// The highest factor (<see cref="Share"/>) applied to a pool's rate limit. A higher limit would take too long to shrink when the flood
     /// grows.
@@ -28,8 +25,11 @@ internal sealed class Flood(string cause, TimeProvider time)
 
     private const double MaxCut = 0.1;
 
-    /// <summary>The flood is over when the traffic has been normal for this time.</summary>
-    private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(10);
+    /// <summary>
+    /// The flood is over when the traffic has been normal for this time. Until then the pool keeps its limits, so that a flood gains
+    /// nothing by pausing.
+    /// </summary>
+    private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(90);
 
     /// <summary>
     /// A flood also ends when <see cref="IsIndicatedBy"/> has been false for this long, even if traffic stays high, because the node may be
@@ -39,12 +39,17 @@ internal sealed class Flood(string cause, TimeProvider time)
 
     private long _abnormalAt;
     private long _confirmedAt;
+    private bool _hasBeenCut;
+    private bool _hasFastSender;
 
     /// <summary>Describes the traffic that triggered flood detection.</summary>
     public string Cause => cause;
 
     /// <summary>The factor that is applied to the pool's rate.</summary>
     public double Share { get; private set; } = 1;
+
+    /// <summary>The pool's rate limits during the flood; null if it has none.</summary>
+    public LimitStatus? Limits { get; private set; }
 
     public bool HasSeenLoss { get; private set; }
 
@@ -58,14 +63,15 @@ internal sealed class Flood(string cause, TimeProvider time)
             return traffic.IsAbnormal;
         }
 
-        // Mostly rejected traffic from unknown senders is a flood even without measured loss: a validator client can discard packets in its
-        // own queues, which the kernel does not count.
-        return traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers;
+        // A validator client reads packets into its own queues, where the kernel counts no loss.
+        var exceedsLimits = !LimitTable.WaitsForLoss(traffic.Pool.Role) && (traffic.HasFastSender || traffic.IsOverLimit);
+        return exceedsLimits || (traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers);
     }
 
     /// <param name="maxShare">The highest factor to which the pool's rate limit may grow while the node keeps up.</param>
     public void Update(PoolTraffic traffic, double maxShare)
     {
+        traffic = ExcuseHeldSender(traffic);
         if (traffic.IsAbnormal)
         {
             _abnormalAt = time.GetTimestamp();
@@ -76,36 +82,58 @@ internal sealed class Flood(string cause, TimeProvider time)
             _confirmedAt = time.GetTimestamp();
         }
 
-        Share = Math.Clamp(ChooseShare(traffic), MinShare, maxShare);
-        HasSeenLoss |= traffic.HasLoss;
-    }
-
-    private double ChooseShare(PoolTraffic traffic)
-    {
-        // Normal traffic always gets the full rate limit, so a reduced limit ends with the flood.
-        if (!traffic.IsAbnormallyHigh || traffic.Limit is not { } limit)
+        if (traffic.Limit is { } limit)
         {
-            return 1;
+            // The loss may have a cause that no rate limit can fix, so the pool keeps room for mainnet's steady traffic.
+            Share = Math.Clamp(ChooseShare(traffic, limit), traffic.NormalRate / ProtocolRates.Peak / limit, maxShare);
         }
 
-        if (!traffic.HasOwnLoss)
+        HasSeenLoss |= traffic.HasLoss;
+        _hasFastSender |= traffic.HasFastSender;
+        Limits = traffic.Limits is { } usual ? FloodLimits.Create(usual, Share, _hasFastSender) : null;
+    }
+
+    /// <summary>
+    /// Counts packets as accepted that the usual limit of one sender would have passed. Otherwise, a legitimate fast sender would keep the
+    /// flood from ending.
+    /// </summary>
+    private PoolTraffic ExcuseHeldSender(PoolTraffic traffic)
+    {
+        var excused = Math.Min(traffic.OverSourceLimit, traffic.Limits?.SourceRate - Limits?.SourceRate ?? 0);
+        return traffic with
         {
-            // Grow beyond the configured limit only while the pool still rejects packets.
-            var grown = Share * (1 + Growth);
-            return traffic.Rejected > 0 ? grown : Math.Min(grown, Math.Max(Share, 1));
+            Accepted = traffic.Accepted + excused,
+            Rejected = traffic.Rejected - excused,
+            OverSourceLimit = traffic.OverSourceLimit - excused,
+        };
+    }
+
+    private double ChooseShare(PoolTraffic traffic, int limit)
+    {
+        if (traffic.SentNow <= traffic.NormalRate)
+        {
+            // Normal traffic and its peaks always fit. The pool grows no further, because the flood may only pause.
+            return Math.Max(Share, Math.Min(ProtocolRates.Peak * traffic.SentNow, traffic.NormalRate) / limit);
+        }
+
+        if (!traffic.HasOwnLoss || !traffic.IsAbnormallyHigh)
+        {
+            var isTooSmall = traffic.Rejected > traffic.Invalid && traffic.Sent > Share * limit;
+            return isTooSmall ? Share * (1 + Growth) : Share;
         }
 
         var handledShare = traffic.Handled / limit;
-        var share = HasSeenLoss ? Share : Math.Max(handledShare, 1);
         if (!HasSeenLoss && !traffic.FollowsLoss)
         {
             // The first loss may be a single stall, which is no reason to shrink the pool.
-            return share;
+            return Math.Max(handledShare, Share);
         }
 
-        // Lower the limit below the rate that the node handles, so that its full queues can drain. A limit that is already that low is left
-        // unchanged, because the remaining loss comes from a burst that has not ended yet.
+        // Lower the limit below the rate that the node handles, so that its full queues can drain. Once that rate is known, a stall may
+        // at most halve the limit.
         var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
-        return Math.Min(Math.Max(handledShare, share / 2) * (1 - cut), share);
+        var share = _hasBeenCut ? Math.Min(Math.Max(handledShare, Share / 2) * (1 - cut), Share) : handledShare * (1 - cut);
+        _hasBeenCut = true;
+        return share;
     }
 }

@@ -36,7 +36,10 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     /// <summary>The flooded pools, each with the factor that is applied to its rate.</summary>
     public IReadOnlyDictionary<PoolId, double> Shares => _floods.ToDictionary(flood => flood.Key, flood => flood.Value.Share);
 
-    public TimeSpan NextInterval => _floods.Count == 0 && _meter.HasLossJustBegun ? ShortInterval : Interval;
+    /// <summary>The flooded pools, each with its rate limits during the flood; null for a pool without rate limits.</summary>
+    public IReadOnlyDictionary<PoolId, LimitStatus?> Limits => _floods.ToDictionary(flood => flood.Key, flood => flood.Value.Limits);
+
+    public TimeSpan NextInterval => _meter.HasLossJustBegun ? ShortInterval : Interval;
 
     /// <param name="lost">The node's packet loss in the last interval.</param>
     /// <param name="socketDrops">The datagrams that the sockets of each role dropped in that interval.</param>
@@ -104,10 +107,12 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
         // Loss at the sockets of another port role may be unrelated to this flood. Such loss keeps the pool's rate limit from growing above
         // the configured value, but does not lower it further.
         var hasOtherLoss = traffic.HasLoss && !traffic.HasOwnLoss;
-        var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce && !hasOtherLoss;
+        var mayExceedLimit = pool.IsOfPeers && LimitTable.WaitsForLoss(pool.Role) && mode != FilterMode.Enforce && !hasOtherLoss;
         flood.Update(traffic, mayExceedLimit ? Flood.MaxShare : 1);
         if (flood.IsOver)
         {
+            // The packets that the flood's lower limits have rejected are no evidence of a new flood.
+            _meter.Forget(pool);
             _floods.Remove(pool);
             change = $"the traffic {Describe(pool)} no longer counts as a flood";
         }

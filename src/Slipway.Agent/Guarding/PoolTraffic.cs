@@ -1,4 +1,5 @@
 using Slipway.Xdp.Limits;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Guarding;
 
@@ -11,18 +12,33 @@ internal sealed record PoolTraffic
     /// </summary>
     private const int MinRejectedRate = 5000;
 
+    /// <summary>
+    /// The highest rate that counts as normal in any pool. On mainnet, the busiest pool has about 71,000 packets per second: Alpenglow's
+    /// votes at their highest rate, and repair after a restart.
+    /// </summary>
+    private const int MaxNormalRate = 80_000;
+
     public required PoolId Pool { get; init; }
 
-    /// <summary>The configured or default rate of the pool; null if it is unlimited.</summary>
-    public required int? Limit { get; init; }
+    /// <summary>The configured or default rate limits of the pool; null for a role or group without rate limits.</summary>
+    public required LimitStatus? Limits { get; init; }
+
+    /// <summary>The pool's rate; null if it is unlimited.</summary>
+    public int? Limit => Limits?.TotalRate;
 
     /// <summary>All packets sent to this pool in the last second, including those that the filter drops.</summary>
     public required double Sent { get; init; }
+
+    /// <summary>Like <see cref="Sent"/>, but only since the previous reading.</summary>
+    public required double SentNow { get; init; }
 
     public required double Accepted { get; init; }
 
     /// <summary>The packets that the filter dropped or would drop.</summary>
     public required double Rejected { get; init; }
+
+    /// <summary>The part of <see cref="Rejected"/> that exceeded the rate limit of a single sender.</summary>
+    public required double OverSourceLimit { get; init; }
 
     /// <summary>The part of <see cref="Rejected"/> that broke a rule other than a rate limit.</summary>
     public required double Invalid { get; init; }
@@ -47,11 +63,13 @@ internal sealed record PoolTraffic
 
     public bool HasOwnLoss => OwnLoss >= FloodGuard.MinLoss;
 
-    /// <summary>
-    /// True if the traffic exceeds half of the pool's limit, or the expected legitimate rate if the pool is unlimited. A default limit is
-    /// twice the highest rate expected of legitimate senders.
-    /// </summary>
     public bool IsAbnormallyHigh => Sent > NormalRate;
+
+    /// <summary>True if senders stay far above their own rate limit. A soft limit is no measure of that.</summary>
+    public bool HasFastSender => Limits is { IsSourceSoft: false } && OverSourceLimit > MinRejectedRate;
+
+    /// <summary>True if the traffic has used up the pool's burst, and stays above its rate.</summary>
+    public bool IsOverLimit => Sent > Limit && Rejected - Invalid > MinRejectedRate;
 
     /// <summary>
     /// True if the filter rejects most of the pool's packets. For staked and known peers, only invalid packets count, because those peers
@@ -59,20 +77,26 @@ internal sealed record PoolTraffic
     /// </summary>
     public bool IsMostlyRejected => (Pool.IsOfPeers ? Invalid : Rejected) > Math.Max(Accepted, MinRejectedRate);
 
-    public bool IsAbnormal => IsAbnormallyHigh || IsMostlyRejected;
+    public bool IsAbnormal => IsAbnormallyHigh || IsMostlyRejected || HasFastSender;
 
-    private double NormalRate
+    /// <summary>
+    /// Half of the pool's rate, because a default rate is twice the highest rate of legitimate senders. An unlimited pool has the
+    /// threshold of its default.
+    /// </summary>
+    public double NormalRate
     {
         get
         {
             if (Limit is { } limit)
             {
-                return (double)limit / LimitTable.Headroom;
+                return Math.Min((double)limit / LimitTable.Headroom, MaxNormalRate);
             }
 
             // An unlimited pool needs a threshold too, because a flood must activate the payload checks and the per-source limits.
             var hasDefault = LimitTable.Roles.Contains(Pool.Role) && LimitTable.Groups.Contains(Pool.Group);
-            return hasDefault ? LimitTable.HonestRate(Pool.Role, Pool.Group, LimitScope.Total) : double.PositiveInfinity;
+            return hasDefault
+                ? Math.Min(LimitTable.HonestRate(Pool.Role, Pool.Group, LimitScope.Total), MaxNormalRate)
+                : double.PositiveInfinity;
         }
     }
 }

@@ -35,25 +35,35 @@ internal sealed class TrafficMeter(TimeProvider time)
         var accepted = _readings.Sum(reading => reading.Count(pool, cell => cell.Verdict == Verdict.Pass));
         var rejected = _readings.Sum(reading => reading.Count(pool, cell => cell.Verdict != Verdict.Pass));
 
+        var withMissed = 1 + EstimateMissed(accepted + rejected);
         var last = _readings[^1];
+        var interval = Math.Max(last.Seconds, FloodGuard.ShortInterval.TotalSeconds);
         var delivered = last.Count(pool, cell => cell.Verdict != Verdict.Drop);
         var lostBehindFilter = (double)Math.Min(socketDrops, last.Lost.UdpReceiveErrors) + last.Lost.SoftnetDrops;
         var ownLoss = lostBehindFilter + last.Lost.NicMissed;
         return new PoolTraffic
         {
             Pool = pool,
-            Limit = limits.FirstOrDefault(limit => limit.Role == pool.Role && limit.Group == pool.Group)?.TotalRate,
-            Sent = (accepted + rejected + EstimateMissed(accepted + rejected)) / seconds,
+            Limits = limits.FirstOrDefault(limit => limit.Role == pool.Role && limit.Group == pool.Group),
+            Sent = (accepted + rejected) * withMissed / seconds,
+            SentNow = last.Count(pool, _ => true) * withMissed / interval,
             Accepted = accepted / seconds,
             Rejected = rejected / seconds,
+            OverSourceLimit =
+                _readings.Sum(reading => reading.Count(pool, cell => cell.Reason is Reason.SourceLimit or Reason.QuarantineSource))
+                / seconds,
             Invalid = _readings.Sum(reading => reading.Count(pool, IsInvalid)) / seconds,
-            Handled = (delivered - lostBehindFilter) / Math.Max(last.Seconds, FloodGuard.ShortInterval.TotalSeconds),
+            Handled = (delivered - lostBehindFilter) / interval,
             HasLoss = last.HasLoss,
             FollowsLoss = _readings is [.., { HasLoss: true }, _],
             OwnLoss = ownLoss,
             LossRatio = ownLoss / Math.Max(delivered, 1),
         };
     }
+
+    /// <summary>Forgets a pool's traffic so far.</summary>
+    public void Forget(PoolId pool) =>
+        _readings.ForEach(reading => reading.Growth.RemoveAll(cell => cell.Role == pool.Role && cell.Group == pool.Group));
 
     private static bool IsInvalid(CounterStatus cell) =>
         cell.Reason.IsDrop() && cell.Reason is not (Reason.SourceLimit or Reason.ClassLimit);
@@ -64,14 +74,14 @@ internal sealed class TrafficMeter(TimeProvider time)
         || cell is { Reason: Reason.Accepted } or { Reason: Reason.Established, Role: PortRole.TpuQuic or PortRole.Quic };
 
     /// <summary>
-    /// Estimates how many of a pool's packets were lost in a full RX ring before the filter could count them. A flood may fill only one of
-    /// many rings, so the loss is attributed only to a pool that has most of the node's traffic.
+    /// Estimates how many of a pool's packets were lost in a full RX ring for each one that the filter counted. A flood may fill only one
+    /// of many rings, so the loss is attributed only to a pool that has most of the node's traffic.
     /// </summary>
     private double EstimateMissed(double countedInPool)
     {
         var counted = _readings.Sum(reading => reading.TotalPackets);
         var missed = _readings.Sum(reading => (double)reading.Lost.NicMissed);
-        return countedInPool > counted / 2 ? missed * countedInPool / counted : 0;
+        return countedInPool > counted / 2 ? missed / counted : 0;
     }
 
     /// <param name="Seconds">The time since the previous reading.</param>

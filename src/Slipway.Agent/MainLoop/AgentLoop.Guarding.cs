@@ -44,7 +44,7 @@ internal sealed partial class AgentLoop
         }
 
         UpdateGuard(lost ?? new LossStatus(), socketDrops);
-        dataplane.SetFloods(_guard.Shares);
+        dataplane.SetFloods(_guard.Limits);
     }
 
     private void UpdateGuard(LossStatus lost, IReadOnlyDictionary<PortRole, ulong> socketDrops)
@@ -104,7 +104,7 @@ internal sealed partial class AgentLoop
     private void Disarm()
     {
         _guard.Reset("the agent ends");
-        dataplane.SetFloods(_guard.Shares);
+        dataplane.SetFloods(_guard.Limits);
     }
 
     /// <param name="counters">Null when they could not be read.</param>

@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Agent.Filtering;
 using Slipway.Agent.Stake;
+using Slipway.Xdp;
 
 namespace Slipway.Agent.Running;
 
@@ -19,7 +20,9 @@ internal sealed partial class AgentLoop
         Try(() => _addresses = ownAddresses());
         if (changed || _plan is null || HaveAddressesChanged(_plan))
         {
-            _plan = FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses);
+            // Mode enforce drops every packet that does not fit a port's role, and a restarted client may use other ports.
+            var contact = _watch.Config.Mode == FilterMode.Enforce ? _contact?.Current : _contact?.Remembered;
+            _plan = FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses, contact);
         }
         else if (_isPlanInKernel)
         {

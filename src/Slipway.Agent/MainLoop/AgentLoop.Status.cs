@@ -48,7 +48,7 @@ internal sealed partial class AgentLoop
             Config = _watch.Status,
             Interfaces = _interfaces,
             Counters = counters ?? [],
-            Stake = _stake is null ? null : StakeOf(_stake, _plan),
+            Stake = HasStakeSource ? StakeOf(_stake!, _plan) : null,
             LimitsWithoutStake = true,
             Tables = Safely(() => dataplane.Tables),
             Audit = _audit?.Status,

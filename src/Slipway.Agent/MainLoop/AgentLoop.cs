@@ -25,7 +25,7 @@ internal sealed partial class AgentLoop(
 ) : IAsyncDisposable
 {
     private static readonly TimeSpan s_round = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_firstRefresh = TimeSpan.FromSeconds(10);
+
     private const int SamplesARound = 256;
 
     private readonly ConfigWatch _watch = new(paths.Config, new FallbackConfig(paths.KeptConfig), time);
@@ -38,9 +38,15 @@ internal sealed partial class AgentLoop(
     private StakeKeeper? _stake;
     private Task<bool>? _refreshing;
     private StakeConfig? _source;
+    private StakeConfig? _validator;
+    private ContactKeeper? _contact;
     private long? _refreshedAt;
     private IReadOnlyList<InterfaceStatus> _interfaces = [];
     private string? _loggedStakeError;
+
+    /// <summary>False for a node that has neither a configured stake source nor a validator. That is no problem to report.</summary>
+    private bool HasStakeSource =>
+        _watch.Config.Stake is not null || _stake is { Table.Staked: > 0 } or { LastError: not null, ValidatorIsDown: false };
 
     /// <summary>Runs until the token is cancelled, and then leaves or detaches the filter as configured.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -78,6 +84,7 @@ internal sealed partial class AgentLoop(
 
         _problems.AddRange(_watch.Status.Findings);
         var changed = RefreshStake(cancellationToken) || reconfigured;
+        changed |= _contact?.Poll(cancellationToken) == true;
         var updated = Plan(changed);
         // Attach before the remaining steps, because the node is unprotected from boot until this point.
         Try(() => _interfaces = _files.WithBandwidth(dataplane.Attach(_watch.Config.Interfaces, _problems.Add)));
@@ -126,12 +133,18 @@ internal sealed partial class AgentLoop(
             _guard.Reset("the mode has changed");
         }
 
-        if (config.Stake != _source)
+        if (config.Validator != _validator)
+        {
+            _validator = config.Validator;
+            _contact = _validator is null ? null : new(new RpcStakeSource(_validator, time).ReadContactAsync, _validator.Refresh, time);
+        }
+
+        if ((config.Stake ?? _validator) != _source)
         {
             // Abandon any refresh from the old source. It ends at its own deadline, and its result is ignored.
             _refreshing = null;
             _refreshedAt = null;
-            _source = config.Stake;
+            _source = config.Stake ?? _validator;
             IStakeSource? reader =
                 _source is null ? null
                 : _source.File is null ? new RpcStakeSource(_source, time)
@@ -189,7 +202,7 @@ internal sealed partial class AgentLoop(
         }
 
         // An unreachable RPC causes no packet loss, so its error appears in the status but does not count as a problem.
-        if (_source!.File is null && _stake.LastError != _loggedStakeError)
+        if (_source!.File is null && HasStakeSource && _stake.LastError != _loggedStakeError)
         {
             _loggedStakeError = _stake.LastError;
             log($"stake: {_loggedStakeError ?? "the source answers again"}");
@@ -204,11 +217,14 @@ internal sealed partial class AgentLoop(
     }
 
     /// <summary>
-    /// Returns the refresh interval, which is shorter while there is no stake table. At boot the network may not be up yet, and a full
-    /// interval is too long to wait.
+    /// Returns the refresh interval, which is shorter while there is no stake table, or the node's validator has not confirmed it. At boot
+    /// or after a restart of the client, a full interval is too long to wait.
     /// </summary>
-    private TimeSpan RefreshAfter(StakeKeeper stake) =>
-        stake.Table.Staked == 0 && _source!.Refresh > s_firstRefresh ? s_firstRefresh : _source!.Refresh;
+    private TimeSpan RefreshAfter(StakeKeeper stake)
+    {
+        var isWaiting = stake.Table.Staked == 0 || (_source!.IsOwnValidator && !stake.Table.IsCurrent);
+        return isWaiting && _source!.Refresh > ContactKeeper.Retry ? ContactKeeper.Retry : _source!.Refresh;
+    }
 
     /// <summary>
     /// Reapplies the affinity settings. Runs in every round, because drivers move or replace their interrupts when a link comes up or its

@@ -6,13 +6,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Files;
-using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>
-/// Reads stake from a Solana RPC with getVoteAccounts and getClusterNodes. Also calls getIdentity if the RPC is the local validator.
-/// </summary>
+/// <summary>Reads stake from a Solana RPC, and the validator's own contact info from a local one.</summary>
 internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IStakeSource
 {
     /// <summary>The maximum response size in bytes. Mainnet responses are 2 to 4 MB.</summary>
@@ -23,8 +20,43 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
 
     public async Task<StakeTable> ReadAsync(CancellationToken cancellationToken)
     {
-        // Use a new handler for each refresh: by the next one, DNS may have changed and an idle connection would be closed anyway.
-        using var handler = new SocketsHttpHandler
+        using var client = CreateClient();
+        var join = new StakeJoin(config.MinimumSol);
+        await CallAsync(client, "getVoteAccounts", PassOn<VoteAccounts, VoteAccount>(join.Add), cancellationToken);
+        await CallAsync(client, "getClusterNodes", PassOn<RpcList<ClusterNode>, ClusterNode>(join.Add), cancellationToken);
+        try
+        {
+            return join.Table(time.GetUtcNow(), config.Source);
+        }
+        catch (StakeException problem)
+        {
+            throw new StakeException($"{config.Source}: {problem.Message}");
+        }
+    }
+
+    /// <summary>Reads the gossip entry of the validator's current identity, which can change while it runs.</summary>
+    /// <returns>Null if gossip has no such entry.</returns>
+    /// <exception cref="StakeException">The validator did not answer.</exception>
+    public async Task<OwnContact?> ReadContactAsync(CancellationToken cancellationToken)
+    {
+        using var client = CreateClient();
+        var answer = await CallAsync(client, "getIdentity", AgentJson.Default.RpcAnswerNodeIdentity, cancellationToken);
+        OwnContact? contact = null;
+        var nodes = PassOn<RpcList<ClusterNode>, ClusterNode>(node =>
+        {
+            if (node?.Pubkey is { } key && key == answer.Identity)
+            {
+                contact = OwnContact.Create(node);
+            }
+        });
+        await CallAsync(client, "getClusterNodes", nodes, cancellationToken);
+        return contact;
+    }
+
+    /// <summary>Each refresh has a new client: by the next one, DNS may have changed and an idle connection would be closed.</summary>
+    private HttpClient CreateClient()
+    {
+        var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseCookies = false,
@@ -36,61 +68,27 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
             // it, so the client would try to reuse it.
             PooledConnectionLifetime = TimeSpan.Zero,
         };
-        using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        var join = new StakeJoin(await IdentityAsync(client, cancellationToken), config.MinimumSol);
-        var json = PassingOnTo(join);
-        await CallAsync(client, "getVoteAccounts", json.GetTypeInfo<RpcAnswer<VoteAccounts>>(), null, cancellationToken);
-        await CallAsync(client, "getClusterNodes", json.GetTypeInfo<RpcAnswer<RpcList<ClusterNode>>>(), null, cancellationToken);
-        try
-        {
-            return join.Table(time.GetUtcNow(), config.Source);
-        }
-        catch (StakeException problem)
-        {
-            throw new StakeException($"{config.Source}: {problem.Message}");
-        }
+        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Returns serializer options that pass each list entry to the join as soon as it is parsed.</summary>
-    private static JsonSerializerOptions PassingOnTo(StakeJoin join) =>
-        new(AgentJson.Default.Options)
+    /// <summary>Returns the type of an answer whose list entries are passed on as soon as they are parsed.</summary>
+    private static JsonTypeInfo<RpcAnswer<TResult>> PassOn<TResult, TEntry>(Action<TEntry> receive)
+        where TResult : class =>
+        new JsonSerializerOptions(AgentJson.Default.Options)
         {
             TypeInfoResolver = AgentJson.Default.WithAddedModifier(type =>
             {
-                if (type.Type == typeof(RpcList<VoteAccount>))
+                if (type.Type == typeof(RpcList<TEntry>))
                 {
-                    type.CreateObject = () => new RpcList<VoteAccount>(join.Add);
-                }
-                else if (type.Type == typeof(RpcList<ClusterNode>))
-                {
-                    type.CreateObject = () => new RpcList<ClusterNode>(join.Add);
+                    type.CreateObject = () => new RpcList<TEntry>(receive);
                 }
             }),
-        };
-
-    /// <summary>Returns the local validator's current identity, which can change while it runs. Returns null for a remote RPC.</summary>
-    private async Task<string?> IdentityAsync(HttpClient client, CancellationToken cancellationToken)
-    {
-        if (!config.IsOwnValidator)
-        {
-            return null;
-        }
-
-        var answer = await CallAsync(
-            client,
-            "getIdentity",
-            AgentJson.Default.RpcAnswerNodeIdentity,
-            new NodeIdentity(null),
-            cancellationToken
-        );
-        return answer.Identity is { } identity && Base58.TryDecode32(identity, out _) ? identity : null;
-    }
+        }.GetTypeInfo<RpcAnswer<TResult>>();
 
     private async Task<T> CallAsync<T>(
         HttpClient client,
         string method,
         JsonTypeInfo<RpcAnswer<T>> type,
-        T? otherwise,
         CancellationToken cancellationToken
     )
         where T : class
@@ -119,7 +117,6 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
             await using var body = new BoundedStream(await response.Content.ReadAsStreamAsync(both.Token), LongestAnswer);
             var answer = await JsonSerializer.DeserializeAsync(body, type, both.Token);
             return answer?.Result
-                ?? otherwise
                 ?? throw new StakeException(answer?.Error?.Message is { } refusal ? $"it refuses: {refusal}" : "the answer has no result");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

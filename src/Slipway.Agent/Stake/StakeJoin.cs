@@ -1,6 +1,5 @@
 using System.Net;
 using Slipway.Agent.Configuration;
-using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 
@@ -8,7 +7,7 @@ namespace Slipway.Agent.Stake;
 /// Joins vote accounts (stake) with gossip entries (addresses) by node identity. Stake is summed over a node's vote accounts and over nodes
 /// that share an address. Invalid entries are skipped, and too many of them invalidate the response.
 /// </summary>
-internal sealed class StakeJoin(string? identity, long minimumSol)
+internal sealed class StakeJoin(long minimumSol)
 {
     /// <summary>The minimum percentage of stake that must have a gossip address. On mainnet, almost all stake has one.</summary>
     private const int MinLocated = 75;
@@ -21,7 +20,6 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
     private UInt128 _located;
     private int _entries;
     private int _odd;
-    private OwnContact? _own;
 
     public void Add(VoteAccount vote)
     {
@@ -44,11 +42,6 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
         {
             _odd++;
             return;
-        }
-
-        if (key == identity)
-        {
-            _own = Contact(key, node);
         }
 
         // A node sends from its gossip and TVU addresses, which are the same unless its routing is unusual.
@@ -80,7 +73,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             TakenAt = takenAt,
             Source = source,
             Stakes = StakeTable.Sorted(_lamports.Select(entry => StakedAddress.Create(entry.Key, entry.Value >= least ? entry.Value : 0))),
-            Own = _own,
+
             IsCurrent = true,
             Odd = _odd,
         };
@@ -92,52 +85,11 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             : table;
     }
 
-    private static OwnContact Contact(string key, ClusterNode node)
-    {
-        (string? Socket, TransportProtocol Protocol, PortRole Role)[] sockets =
-        [
-            (node.Gossip, TransportProtocol.Udp, PortRole.Gossip),
-            (node.Tvu, TransportProtocol.Udp, PortRole.Tvu),
-            (node.Tpu, TransportProtocol.Udp, PortRole.Tpu),
-            (node.TpuForwards, TransportProtocol.Udp, PortRole.Tpu),
-            (node.TpuQuic, TransportProtocol.Udp, PortRole.TpuQuic),
-            (node.TpuForwardsQuic, TransportProtocol.Udp, PortRole.TpuQuic),
-            (node.TpuVote, TransportProtocol.Udp, PortRole.Vote),
-            (node.ServeRepair, TransportProtocol.Udp, PortRole.ServeRepair),
-            (node.Rpc, TransportProtocol.Tcp, PortRole.Rpc),
-            (node.Pubsub, TransportProtocol.Tcp, PortRole.Rpc),
-        ];
-        var ports =
-            from socket in sockets
-            let place = ParseSocket(socket.Socket)
-            where place?.Port > 0
-            select new LearntPort(Addresses.Plain(place.Address), socket.Protocol, (ushort)place.Port, socket.Role);
-        return new OwnContact(
-            key,
-            node.ShredVersion ?? 0,
-            // Skip a port that has two roles, because no payload check fits both.
-            [
-                .. ports
-                    .GroupBy(port => (port.Address, port.Protocol, port.Port))
-                    .Where(roles => roles.Distinct().Count() == 1)
-                    .Select(roles => roles.First()),
-            ]
-        );
-    }
-
     private static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
-
-    /// <summary>
-    /// Parses an address and port. Rejects an IPv6 scope ID ("%1"), because packets carry none and one address would count as several.
-    /// </summary>
-    private static IPEndPoint? ParseSocket(string? socket) =>
-        socket is not null && !socket.Contains('%', StringComparison.Ordinal) && IPEndPoint.TryParse(socket, out var endPoint)
-            ? endPoint
-            : null;
 
     private static IPAddress? AddressOf(string? socket)
     {
-        var address = ParseSocket(socket) is { } endPoint ? Addresses.Plain(endPoint.Address) : null;
+        var address = Addresses.ParseSocket(socket) is { } endPoint ? Addresses.Plain(endPoint.Address) : null;
         return address is not null && Addresses.IsSource(address) ? address : null;
     }
 

@@ -3,8 +3,8 @@ using Slipway.Agent.Configuration;
 namespace Slipway.Agent.Stake;
 
 /// <summary>
-/// Holds the last valid stake table and prevents an unreachable, wrong or incomplete source from causing drops. Learned ports expire, and a
-/// table with most of its stake at other addresses is accepted only after a delay. Timeouts use the monotonic clock.
+/// Holds the last valid stake table and prevents an unreachable, wrong or incomplete source from causing drops. A table with most of its
+/// stake at other addresses is accepted only after a delay. Timeouts use the monotonic clock.
 /// </summary>
 internal sealed class StakeKeeper
 {
@@ -131,10 +131,7 @@ internal sealed class StakeKeeper
         }
     }
 
-    /// <summary>
-    /// Marks the table as outdated and drops the learned contact info if the source has not confirmed it in time. Returns true if this
-    /// changed the table.
-    /// </summary>
+    /// <summary>Marks the table as outdated if the source has not confirmed it in time. Returns true if this changed the table.</summary>
     public bool Expire() => Table.IsCurrent && _time.GetElapsedTime(_acceptedAt) >= _config.TrustedFor && Forget();
 
     private bool Forget()
@@ -144,8 +141,8 @@ internal sealed class StakeKeeper
             return false;
         }
 
-        _accepted = _accepted with { IsCurrent = false, Own = null };
-        Table = Table with { IsCurrent = false, Own = null };
+        _accepted = _accepted with { IsCurrent = false };
+        Table = Table with { IsCurrent = false };
         return true;
     }
 
@@ -181,7 +178,7 @@ internal sealed class StakeKeeper
             return Accept(table);
         }
 
-        // The validator may have moved to that other cluster, where the previous ports and shred version would block its traffic.
+        // The validator may have moved to that other cluster, whose nodes are unknown senders in the previous table.
         Forget();
         Table = _accepted.WithKnown(table);
         return $"{table.Source}: most of the stake is at other addresses than before: is that another cluster? It is ignored for a "

@@ -1,6 +1,5 @@
 using System.Net;
 using Slipway.Agent.Configuration;
-using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 
@@ -26,11 +25,6 @@ internal sealed record StakeTable
 
     /// <summary>One entry per address, with the total stake of all identities at that address, in descending order of stake.</summary>
     public required IReadOnlyList<StakedAddress> Stakes { get; init; }
-
-    /// <summary>
-    /// This node's contact info. Null if its identity is unknown or not in gossip, or if the source has been unreachable for too long.
-    /// </summary>
-    public OwnContact? Own { get; init; }
 
     /// <summary>
     /// True if a live source confirmed the table recently, so that an unlisted address can be treated as an unknown sender.
@@ -108,14 +102,3 @@ internal sealed record StakeTable
     /// <summary>Sums in 128 bits, because 100,000 bogus entries could overflow a ulong.</summary>
     private static UInt128 Sum(IEnumerable<ulong> lamports) => lamports.Aggregate(UInt128.Zero, (sum, stake) => sum + stake);
 }
-
-/// <summary>Contact info of this node's validator in the cluster's gossip.</summary>
-/// <param name="Identity">The validator's identity, in base58.</param>
-/// <param name="ShredVersion">The shred version, or 0 if none is reported.</param>
-/// <param name="Ports">The validator's UDP and TCP ports with their roles.</param>
-internal sealed record OwnContact(string Identity, ushort ShredVersion, IReadOnlyList<LearntPort> Ports);
-
-/// <param name="Address">
-/// The address that gossip advertises for the port. It may belong to another machine that runs the same identity.
-/// </param>
-internal sealed record LearntPort(IPAddress Address, TransportProtocol Protocol, ushort Port, PortRole Role);

@@ -12,7 +12,7 @@ public static class FilterExtension
     /// <summary>
     /// The extension version that comes with this Slipway release. A test checks that it matches the manifest and the agent.
     /// </summary>
-    public static string Version => "0.7.1";
+    public static string Version => "0.8.0";
 
     /// <summary>Talos' id of the service.</summary>
     public const string Service = $"ext-{Name}";

@@ -29,6 +29,16 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
     /// <summary>True for an agent older than 0.7.0, which needs a stake table to drop flood traffic.</summary>
     public bool NeedsStakeTable { get; init; }
 
+    /// <summary>True for an agent older than 0.8.0, which asks the node's validator only if its configuration says so.</summary>
+    public bool NeedsStakeKey { get; init; }
+
+    /// <summary>The source of stake data; null if there is none.</summary>
+    public JsonNode? StakeSource =>
+        Config["stake"] ?? (NeedsStakeKey || Mode == "Off" ? null : new JsonObject { ["rpc"] = "http://127.0.0.1:8899" });
+
+    /// <summary>False if the agent has neither a configured source nor ever heard from a validator.</summary>
+    public bool ReportsStake => Config["stake"] is not null || StakeAt is not null;
+
     public bool IsMissingFile => string.IsNullOrEmpty(File) && Finding is null;
 
     /// <summary>

@@ -25,7 +25,7 @@ internal static class FilterFiles
         }
 
         var now = agent.EndedAt ?? node.Simulation.Clock.GetUtcNow();
-        if (agent.Config["stake"] is { } source && Answers(node, source))
+        if (agent.StakeSource is { } source && Answers(node, source))
         {
             agent.StakeAt = now;
             agent.IsInStakeTable |= ListsNode(node, agent, source);
@@ -77,7 +77,7 @@ internal static class FilterFiles
             ["interfaces"] =
                 agent.Mode == "Off" && !node.HasOldFilterAgent ? [] : new JsonArray([.. Interfaces(node, agent.Config, seconds)]),
             ["counters"] = Counters(seconds, agent),
-            ["stake"] = agent.Config["stake"] is null ? null : Stake(seconds, now - agent.StakeAt, agent.IsInStakeTable),
+            ["stake"] = agent.ReportsStake ? Stake(seconds, now - agent.StakeAt, agent.IsInStakeTable) : null,
             ["tables"] = new JsonObject
             {
                 ["peers"] = 1,

@@ -56,6 +56,7 @@ internal sealed partial class RehearsedNode
             FilterAgent = SimulatedAgent.Start(file, FilterAgent, HasOldFilterAgent, now) with
             {
                 StakeList = FindMountedFile(StakeList.NodePath),
+                NeedsStakeKey = HasOldFilterAgent || FilterProtection.NeedsStakeKey(Booted.Filter?.ToString()),
                 NeedsStakeTable = HasOldFilterAgent || FilterProtection.NeedsStakeTable(Booted.Filter?.ToString()),
             };
             _simulation.Agents?.Start(Info.Name, [.. Info.Hardware.Links.Select(link => link.Name)], file);

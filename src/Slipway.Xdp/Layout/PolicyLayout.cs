@@ -11,7 +11,6 @@ internal unsafe struct PolicyLayout
     public const int Roles = 12;
     public const int Groups = 4;
     public const int WordsOfGroup = 4;
-    public const int WordOfTotal = 1;
 
     public fixed uint Own4[OwnAddresses];
     public fixed ulong Own6[OwnAddresses * 2];

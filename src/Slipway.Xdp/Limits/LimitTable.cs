@@ -21,6 +21,12 @@ public static class LimitTable
     public static IReadOnlyList<PortRole> LearntRoles { get; } =
     [PortRole.Gossip, PortRole.Tvu, PortRole.TpuQuic, PortRole.Vote, PortRole.ServeRepair];
 
+    /// <summary>
+    /// True if traffic above the role's rate limits is a flood only when the node also loses packets. Transactions have no rate that
+    /// mainnet needs, and the kernel counts an overload of their sockets.
+    /// </summary>
+    internal static bool WaitsForLoss(PortRole role) => role is PortRole.Tpu or PortRole.TpuQuic or PortRole.Rpc or PortRole.Fragment;
+
     /// <summary>Returns the scopes in which a group has rate limits.</summary>
     public static IReadOnlyList<LimitScope> Scopes(PeerGroup group) =>
         group == PeerGroup.Unknown ? [LimitScope.Source, LimitScope.Total, LimitScope.Newcomers] : [LimitScope.Source, LimitScope.Total];
@@ -70,14 +76,14 @@ public static class LimitTable
 
     private static LimitEntry Default(PortRole role, PeerGroup group, LimitScope scope, List<PortRole> carried)
     {
-        if (group != PeerGroup.Unknown && scope == LimitScope.Source)
+        if (group != PeerGroup.Unknown && scope == LimitScope.Source && WaitsForLoss(role))
         {
             return new(
                 role,
                 group,
                 scope,
                 null,
-                "a peer has no rate limit of its own: anyone who spoofed its address could exhaust it",
+                "a peer has no rate limit of its own here, because a relayer may send all of the traffic",
                 IsConfigured: false
             );
         }
@@ -90,13 +96,13 @@ public static class LimitTable
         role == PortRole.Guarded ? Combined(carried, group, scope) : ProtocolRates.ByRole[role].For(group, scope);
 
     /// <summary>
-    /// Sums the rates of the roles, because a Guarded port could carry any of them. The newcomer rate is the maximum instead, because a
-    /// sender is new only once.
+    /// Sums the shared rates of the roles, because a Guarded port could carry any of them. A single sender gets the rate of the busiest
+    /// role instead, and so do newcomers, because a sender is new only once.
     /// </summary>
     private static ProtocolRate Combined(List<PortRole> roles, PeerGroup group, LimitScope scope)
     {
         var rates = roles.Select(role => ProtocolRates.ByRole[role].For(group, scope)).ToList();
-        return scope == LimitScope.Newcomers
+        return scope != LimitScope.Total
             ? rates.MaxBy(rate => rate.PerSecond)!
             : new(
                 rates.Sum(rate => rate.PerSecond),

@@ -35,13 +35,11 @@ internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, 
     /// </summary>
     public static PeerReserves? Beside(LimitEntry pool) =>
         pool is { Group: not PeerGroup.Unknown, Scope: LimitScope.Total, Limit.PacketsPerSecond: var rate }
-            ? new(
-                pool.Role,
-                pool.Group,
-                Math.Max(rate / 5, Math.Min(rate / 2, AllVotes)),
-                FindLeast(pool.Role, pool.Group)?.PacketsPerSecond
-            )
+            ? new(pool.Role, pool.Group, SumBeside(rate), FindLeast(pool.Role, pool.Group)?.PacketsPerSecond)
             : null;
+
+    /// <inheritdoc cref="Beside"/>
+    public static int SumBeside(int poolRate) => Math.Max(poolRate / 5, Math.Min(poolRate / 2, AllVotes));
 
     /// <summary>Computes a staked peer's share of its group's reserves, encoded as in <see cref="Peer.Part"/>.</summary>
     /// <param name="rank">The peer's rank by stake; 0 for the largest.</param>
@@ -61,6 +59,6 @@ internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, 
             (PortRole.Guarded or PortRole.Quic, _) => new(2 * Votes, Burst: Votes),
             (PortRole.Vote, _) => new(Votes, Burst: Votes),
             // Keep the burst small on ports without votes, because a flood that spoofs thousands of peers uses all their bursts at once.
-            _ => new(Votes, Burst: Votes / 4),
+            _ => new(Votes, Burst: Votes / 8),
         };
 }

@@ -1,10 +1,16 @@
 namespace Slipway.Xdp.Limits;
 
-/// <summary>The protocol's rates, derived from the constants of Agave 4.2.1. All default rate limits are based on them.</summary>
+/// <summary>
+/// The highest rates of legitimate senders, on which all default rate limits are based. Where mainnet's traffic is far below what the
+/// protocol permits, the rate is <see cref="Peak"/> times that traffic. The other rates are derived from the constants of Agave 4.2.1.
+/// </summary>
 internal static class ProtocolRates
 {
     /// <summary>The maximum number of nodes in gossip: Agave's CRDS_UNIQUE_PUBKEY_CAPACITY (gossip/src/cluster_info.rs).</summary>
     public const int ClusterNodes = 8192;
+
+    /// <summary>The factor by which peaks may exceed mainnet's steady traffic.</summary>
+    public const int Peak = 2;
 
     /// <summary>
     /// Sizes in bytes: Solana's largest packet payload, and a repair response (a shred and its nonce) as the repair server counts it.
@@ -43,14 +49,19 @@ internal static class ProtocolRates
     );
 
     private static readonly ProtocolRate s_allGossip = ForAllPeers(
-        103_896,
-        "a full queue a second: GOSSIP_CHANNEL_CAPACITY is sized for about 103,896 packets (gossip/src/cluster_info.rs)"
+        Peak * 5000 * 4,
+        "twice an assumed 4 packets from each of mainnet's 5,000 nodes, which is more than the 140 Mbit/s of all its traffic (issue 8746)"
     );
 
     private static readonly ProtocolRate s_shreds = new(
-        65_536 * 1000 / 400,
-        65_536,
-        "32,768 data and 32,768 code shreds in 400 ms; shorter slots have the same rate (runtime/src/slot_params.rs)"
+        Peak * 9000,
+        8192,
+        "twice mainnet's 9,000 shreds (issue 4266), which the previous leader or a shred proxy sends alone"
+    );
+
+    private static readonly ProtocolRate s_allShreds = ForAllPeers(
+        2 * s_shreds.PerSecond,
+        "twice mainnet's 9,000 shreds (issue 4266), both from Turbine and from the previous leader or a shred proxy"
     );
 
     private static readonly ProtocolRate s_repair = new(
@@ -59,9 +70,15 @@ internal static class ProtocolRates
         "MAX_BYTES_PER_SECOND, 12 MB of repair responses, and REQUEST_CHANNEL_SIZE 4,096 (core/src/repair/serve_repair*.rs)"
     );
 
+    private static readonly ProtocolRate s_onePeersRepair = new(
+        6000,
+        s_repair.Burst,
+        "a little above the 5,045 repair responses measured from one peer; twice this exceeds what Agave's repair server can send"
+    );
+
     private static readonly ProtocolRate s_allRepair = ForAllPeers(
-        10 * s_repair.PerSecond,
-        "NUM_PEERS_TO_SAMPLE_FOR_REPAIRS, 10 peers, each at the full rate of repair (core/src/repair/repair_service.rs)"
+        Peak * 16_000,
+        "twice the 16,000 repair responses after a restart on mainnet (issue 4485)"
     );
 
     private static readonly ProtocolRate s_unstakedClient = new(
@@ -99,10 +116,10 @@ internal static class ProtocolRates
         "MAX_VOTES_PER_SECOND 20 of each of 2,000 validators (core/src/tpu.rs)"
     );
 
-    private static readonly ProtocolRate s_oneConnection = new(
-        512 * 1000 / 50,
-        8 * 512,
-        "QUIC_MAX_STAKED_CONCURRENT_STREAMS 512 in REFERENCE_RTT_MS 50 (streamer/src/nonblocking/swqos.rs)"
+    private static readonly ProtocolRate s_onePeersQuic = new(
+        2500,
+        4096,
+        "a peer's votes, 70 at most, and its acknowledgments of forwarded transactions, for which Agave has no constant: Slipway's choice"
     );
 
     private static readonly ProtocolRate s_allQuicVotes = ForAllPeers(
@@ -128,7 +145,7 @@ internal static class ProtocolRates
         s_stakedClients
     );
 
-    private static readonly RoleRates s_repairs = new(s_repair, Times(2, s_repair), s_newNodes, s_repair, s_allRepair);
+    private static readonly RoleRates s_repairs = new(s_repair, Times(2, s_repair), s_newNodes, s_onePeersRepair, s_allRepair);
 
     private static string NoConstant => "new TCP connections, for which Agave has no constant: Slipway's choice";
 
@@ -137,12 +154,12 @@ internal static class ProtocolRates
         new Dictionary<PortRole, RoleRates>
         {
             [PortRole.Gossip] = new(s_pullRequests, Fifth(s_allGossip), s_newNodes, s_pullAnswers, s_allGossip),
-            [PortRole.Tvu] = new(Fifth(s_shreds), Fifth(Times(2, s_shreds)), s_newNodes, s_shreds, Times(2, s_shreds)),
+            [PortRole.Tvu] = new(s_shreds, Times(2, s_shreds), s_newNodes, s_shreds, s_allShreds),
             [PortRole.Tpu] = s_transactions,
             [PortRole.TpuQuic] = s_transactions,
             [PortRole.Vote] = new(s_forwardedVotes, Times(2, s_forwardedVotes), s_newClients, s_forwardedVotes, s_allVotes),
             [PortRole.Repair] = s_repairs,
-            [PortRole.ServeRepair] = s_repairs,
+            [PortRole.ServeRepair] = s_repairs with { Peer = s_repair },
             [PortRole.Rpc] = new(
                 new(100, 200, NoConstant),
                 s_strangersConnections,
@@ -150,7 +167,7 @@ internal static class ProtocolRates
                 new(2500, 5000, NoConstant),
                 ForAllPeers(50_000, NoConstant)
             ),
-            [PortRole.Quic] = new(s_unstakedClient, Fifth(s_allQuicVotes), s_newClients, s_oneConnection, s_allQuicVotes),
+            [PortRole.Quic] = new(s_unstakedClient, Times(2, s_unstakedClient), s_newClients, s_onePeersQuic, s_allQuicVotes),
             [PortRole.Fragment] = new(s_fragmentedDatagrams, s_fragments, s_fragments, s_fragmentedDatagrams, s_fragments),
         };
 

@@ -141,22 +141,18 @@ public sealed class XdpFilter : IDisposable
     /// </summary>
     internal void SparePools(IEnumerable<PoolId> pools) => _config.SetSpared(pools);
 
-    /// <summary>
-    /// Multiplies the rate of each given pool (shared rate limit) by its factor, and resets all other pools to the policy's rate. A pool
-    /// that shrinks below the policy's rate also loses its unused burst, which would otherwise keep the node overloaded.
-    /// </summary>
-    internal void ScalePools(IReadOnlyDictionary<PoolId, double> shares)
+    /// <summary>Replaces the rate limits of the flooded pools, and gives all other pools those of the policy.</summary>
+    internal void LimitPools(IReadOnlyDictionary<PoolId, RoleLimits> flooded)
     {
-        foreach (var ((role, group), limits) in _policy.Limits)
+        foreach (var ((role, group), usual) in _policy.Limits)
         {
             var pool = new PoolId(role, group);
-            var drain = (uint)Math.Min(Math.Ceiling(limits.Total.Drain * shares.GetValueOrDefault(pool, 1)), uint.MaxValue);
-            var previous = _config.ReplaceTotal(pool, limits.Total with { Drain = drain });
-            if (drain < Math.Min(previous.Drain, limits.Total.Drain))
+            var limits = flooded.GetValueOrDefault(pool, usual);
+            _config.ReplaceLimits(pool, limits);
+            if (limits.Total.Burst < usual.Total.Burst)
             {
-                // If the per-source limit is soft, use up only half of the burst. The other half is reserved for senders that stay within
-                // their per-source limit.
-                _pools.RaiseDebt(pool, limits.IsSourceSoft ? limits.Total.Burst / 2 : limits.Total.Burst);
+                // The debt from the larger burst would close the pool for seconds. Reserves may overdraw a pool to twice its burst.
+                _pools.LowerDebt(pool, (uint)Math.Min(2UL * limits.Total.Burst, uint.MaxValue));
             }
         }
     }

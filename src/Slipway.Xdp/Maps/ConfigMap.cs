@@ -119,21 +119,10 @@ internal sealed unsafe class ConfigMap : IDisposable
         Volatile.Write(ref Layout->Spared, pools.Aggregate(0UL, (bits, pool) => bits | 1UL << pool.Index));
 
     /// <summary>
-    /// Changes one shared rate limit of the active policy in place. A limit is a single word, so the write is atomic without swapping the
+    /// Changes the rate limits of one pool in the active policy. Each limit is a single word, so its write is atomic without swapping the
     /// policy.
     /// </summary>
-    /// <returns>The previous limit.</returns>
-    public BucketLimit ReplaceTotal(PoolId pool, BucketLimit total)
-    {
-        ref var word = ref ActivePolicy->Limits[pool.Index * PolicyLayout.WordsOfGroup + PolicyLayout.WordOfTotal];
-        var previous = new BucketLimit(Drain: (uint)word, Burst: (uint)(word >> 32));
-        if (previous != total)
-        {
-            Volatile.Write(ref word, total.Packed);
-        }
-
-        return previous;
-    }
+    public void ReplaceLimits(PoolId pool, RoleLimits limits) => PolicyWriter.WritePool(ref *ActivePolicy, pool, limits);
 
     public void Dispose() => _memory.Dispose();
 

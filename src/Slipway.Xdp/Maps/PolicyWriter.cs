@@ -30,11 +30,7 @@ internal static unsafe class PolicyWriter
         foreach (var ((role, group), limits) in policy.Limits)
         {
             Require((int)role < PolicyLayout.Roles && group < PeerGroup.Special, $"no limit can be set for role {role} and group {group}");
-            var index = new PoolId(role, group).Index * PolicyLayout.WordsOfGroup;
-            layout.Limits[index] = limits.Source.Packed;
-            layout.Limits[index + PolicyLayout.WordOfTotal] = limits.Total.Packed;
-            layout.Limits[index + 2] = limits.Reserves.Packed;
-            layout.Limits[index + 3] = limits.LeastReserve.Packed;
+            WritePool(ref layout, new(role, group), limits);
             var behindGroups = new PoolId(role, PeerGroup.Special).Index * PolicyLayout.WordsOfGroup;
             layout.Limits[behindGroups + 3] |= limits.ProtectsQuietPorts ? 1u : 0;
             if (group == PeerGroup.Unknown)
@@ -49,6 +45,20 @@ internal static unsafe class PolicyWriter
         }
 
         return layout;
+    }
+
+    /// <summary>Writes only the words that change, because all CPUs keep an active policy in their caches.</summary>
+    public static void WritePool(ref PolicyLayout layout, PoolId pool, RoleLimits limits)
+    {
+        ReadOnlySpan<BucketLimit> words = [limits.Source, limits.Total, limits.Reserves, limits.LeastReserve];
+        for (var index = 0; index < words.Length; index++)
+        {
+            ref var word = ref layout.Limits[pool.Index * PolicyLayout.WordsOfGroup + index];
+            if (word != words[index].Packed)
+            {
+                Volatile.Write(ref word, words[index].Packed);
+            }
+        }
     }
 
     private static void WriteAddresses(ref PolicyLayout layout, IReadOnlyList<IPAddress> addresses)

@@ -14,17 +14,17 @@ internal sealed unsafe class PoolMap(FileDescriptor map) : IDisposable
     private readonly MappedMemory _memory = MappedMemory.Map(map, PoolId.All.Count * PoolBytes);
 
     /// <summary>
-    /// Raises a pool's debt, the used part of its burst, to at least this value. The program may update the same bucket concurrently, so
+    /// Lowers a pool's debt, the used part of its burst, to at most this value. The program may update the same bucket concurrently, so
     /// the method gives up after <see cref="MaxAttempts"/> failed compare-and-swap attempts.
     /// </summary>
-    public void RaiseDebt(PoolId pool, uint debt)
+    public void LowerDebt(PoolId pool, uint debt)
     {
         ref var bucket = ref *(ulong*)(_memory.Pointer + pool.Index * PoolBytes);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var seen = Volatile.Read(ref bucket);
-            var raised = (ulong)debt << 32 | (uint)seen;
-            if (seen >= raised || Interlocked.CompareExchange(ref bucket, raised, seen) == seen)
+            var lowered = (ulong)debt << 32 | (uint)seen;
+            if (seen <= lowered || Interlocked.CompareExchange(ref bucket, lowered, seen) == seen)
             {
                 return;
             }

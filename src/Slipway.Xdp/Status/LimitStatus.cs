@@ -33,6 +33,10 @@ public sealed record LimitStatus
     /// </summary>
     public int? ReservesRate { get; init; }
 
+    /// <summary>The burst of all reserves together; null means one second's packets.</summary>
+    [JsonIgnore]
+    internal int? ReservesBurst { get; init; }
+
     /// <summary>The minimum rate that a staked peer may send after the total limit is exhausted.</summary>
     public int? LeastReserveRate { get; init; }
 

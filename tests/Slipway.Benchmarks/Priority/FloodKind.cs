@@ -1,40 +1,51 @@
-using Slipway.Benchmarks.Xdp;
+using System.Buffers.Binary;
 using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Priority;
 
+/// <summary>The flooded port, by the number that the stub validator binds.</summary>
+internal enum Target
+{
+    Gossip = 8001,
+    Shreds = 8002,
+    Transactions = 8010,
+
+    /// <summary>A port that gossip does not announce, such as that of Alpenglow's votes.</summary>
+    Unlearned = 8013,
+}
+
 /// <summary>A flood. The honest senders send the same payload to the same port, so that content tells nothing.</summary>
 /// <param name="Key">Its name on the command line.</param>
 /// <param name="Sources">How many addresses it comes from, at random.</param>
-internal sealed record FloodKind(string Key, string Name, int Sources)
+internal sealed record FloodKind(string Key, int Sources)
 {
     private const int Countless = 1 << 24;
-    private const uint ShortHeader = 0x40;
-
-    /// <summary>The number of UDP ports that 'slipway init' guards.</summary>
-    private const int ValidatorPorts = 31;
 
     public static IReadOnlyList<FloodKind> All { get; } =
     [
-        new("forged", "16 M sources", Countless),
-        new("one", "one source", 1),
-        new("quic", "QUIC of 16 M sources", Countless) { Port = Packets.Transactions, Payload = Frames.Tagged(ShortHeader, 132) },
-        new("fragments", "fragments of 16 M sources", Countless) { IsFragments = true },
-        new("staked-1", "1 spoofed staked address", 1) { IsStaked = true },
-        new("staked-10", "10 spoofed staked addresses", 10) { IsStaked = true },
-        new("staked-1000", "1,000 spoofed staked addresses", 1000) { IsStaked = true },
-        new("ports", "1,000 spoofed staked addresses to 31 ports", 1000) { IsStaked = true, Ports = ValidatorPorts },
-        new("none", "no flood", Sources: 0) { Ports = ValidatorPorts },
+        new("unknown-1", 1),
+        new("unknown-10", 10),
+        new("unknown-100", 100),
+        new("unknown-10k", 10_000),
+        new("unknown-100k", 100_000),
+        new("unknown-16m", Countless),
+        new("staked-1", 1) { IsStaked = true },
+        new("staked-10", 10) { IsStaked = true },
+        new("staked-1000", 1000) { IsStaked = true },
+        new("fragments", Countless) { IsFragments = true },
+        // From the unlearned port to the end of the range that 'slipway init' guards.
+        new("many-ports", 1000) { IsStaked = true, Ports = 18 },
     ];
 
-    public ushort Port { get; private init; } = Packets.Gossip;
+    /// <summary>Mainnet's traffic to all ports. A single socket stands for them.</summary>
+    public static FloodKind None { get; } = new("none", Sources: 0) { Target = Target.Unlearned };
 
-    /// <summary>The number of guarded ports, from <see cref="Port"/> on. The flood goes to all of them.</summary>
+    public Target Target { get; init; }
+
+    /// <summary>The flood goes to this many ports, from the target on.</summary>
     public int Ports { get; private init; } = 1;
 
     public bool IsNone => Sources == 0;
-
-    public byte[] Payload { get; private init; } = Frames.Tagged(4, 132);
 
     /// <summary>Its packets are later fragments of datagrams that never complete.</summary>
     public bool IsFragments { get; private init; }
@@ -43,4 +54,22 @@ internal sealed record FloodKind(string Key, string Name, int Sources)
     public bool IsStaked { get; private init; }
 
     public uint FirstSource => IsStaked ? HonestSenders.FirstForged : 0x0e000000;
+
+    public byte[] CreatePayload()
+    {
+        const uint quicShortHeader = 0x40;
+        const uint gossipPush = 2;
+        const uint gossipPing = 4;
+        if (Target != Target.Shreds && !IsNone)
+        {
+            return Frames.Tagged(Target == Target.Transactions ? quicShortHeader : gossipPing, 132);
+        }
+
+        // This is valid both as a shred and as gossip.
+        var payload = new byte[1203];
+        BinaryPrimitives.WriteUInt32LittleEndian(payload, gossipPush);
+        payload[0x40] = 0x90;
+        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(0x4d), SolanaCluster.ShredVersion);
+        return payload;
+    }
 }

@@ -28,8 +28,7 @@ internal static class HonestSenders
     public const int PerSecond = ByStakePerSecond + FastPerSecond + StrangerPerSecond;
 
     /// <summary>Packets a second of a mainnet validator that has just restarted.</summary>
-    public const int MainnetPerSecond =
-        Stakeholders * VotesOfEach + (Stakeholders + UnstakedNodes) * GossipOfEach + ShredsByStake + LeaderShreds;
+    public const int MainnetPerSecond = Stakeholders * VotesOfEach + (Stakeholders + UnstakedNodes) * GossipOfEach + 2 * Shreds + Repairs;
 
     /// <summary>1,700 Mbit/s in packets of 1,232 bytes (Agave issue 8746).</summary>
     public const int MainnetSpikePerSecond = 172_000;
@@ -45,11 +44,11 @@ internal static class HonestSenders
     /// <summary>Alpenglow's highest rate (votor/src/voting_service.rs).</summary>
     private const int VotesOfEach = 50;
 
-    /// <summary>Turbine (Agave issue 4266), and repair responses after a restart (issue 4485).</summary>
-    private const int ShredsByStake = 9000 + 16_000;
+    /// <summary>Turbine (Agave issue 4266). The previous leader sends as many.</summary>
+    private const int Shreds = 9000;
 
-    /// <summary>The previous leader sends all of its shreds.</summary>
-    private const int LeaderShreds = 9000;
+    /// <summary>Repair responses after a restart (issue 4485).</summary>
+    private const int Repairs = 16_000;
 
     /// <summary>Assumed, because no measurement was found.</summary>
     private const int UnstakedNodes = 4000,
@@ -58,22 +57,19 @@ internal static class HonestSenders
     /// <summary>No flood forges every eleventh stakeholder.</summary>
     private const int Spared = 11;
 
-    /// <summary>Creates the agent's stake list, which gives priority only if it lists the node itself.</summary>
-    public static string CreateStakeList(bool listsNode)
-    {
-        var entries = Enumerable
+    /// <summary>Lists the nodes in gossip with their stake.</summary>
+    public static IEnumerable<(IPAddress Address, ulong Lamports)> ListNodes() =>
+        Enumerable
             .Range(0, Stakeholders)
-            .Select(rank => $"\"{AddressOf(rank)}\": {LamportsOf(rank)}")
-            .Append($"\"{FilterUnderTest.Stakeholder}\": {LamportsOf(Stakeholders)}")
-            .Concat(listsNode ? [$"\"{FilterUnderTest.Node}\": 0"] : []);
-        return $"{{{string.Join(", ", entries)}}}";
-    }
+            .Select(rank => (AddressOf(rank), LamportsOf(rank)))
+            .Append((FilterUnderTest.Stakeholder, LamportsOf(Stakeholders)))
+            .Concat(ListUnstaked().Select(address => (address, 0UL)));
 
     /// <summary>Lists the honest packets of one second.</summary>
-    public static List<(IPAddress Address, Sender Sender)> ListPackets(FloodKind flood)
+    public static IEnumerable<(IPAddress Address, Sender Sender, Target Port)> ListPackets(FloodKind flood)
     {
         var allStake = Enumerable.Range(0, Stakeholders).Sum(rank => (double)LamportsOf(rank));
-        List<(IPAddress, Sender)> packets = [];
+        List<(IPAddress Address, Sender Sender)> packets = [];
         var upTo = 0.0;
         for (var rank = 0; rank < Stakeholders; rank++)
         {
@@ -84,29 +80,36 @@ internal static class HonestSenders
 
         packets.AddRange(Enumerable.Repeat((FilterUnderTest.Stakeholder, Sender.Fast), FastPerSecond));
         packets.AddRange(Enumerable.Repeat((IPAddress.Parse("12.0.0.1"), Sender.Unknown), StrangerPerSecond));
-        return packets;
+        return packets.Select(packet => (packet.Address, packet.Sender, flood.Target));
     }
 
     /// <summary>Lists <see cref="PerSecond"/> packets in the proportions of <see cref="MainnetPerSecond"/>.</summary>
-    public static List<(IPAddress Address, Sender Sender)> ListMainnetPackets()
+    public static IEnumerable<(IPAddress Address, Sender Sender, Target Port)> ListMainnetPackets()
     {
         var allStake = Enumerable.Range(0, Stakeholders).Sum(rank => (double)LamportsOf(rank));
-        var staked = Enumerable
-            .Range(0, Stakeholders)
-            .Select(rank => (AddressOf(rank), VotesOfEach + GossipOfEach + ShredsByStake * (LamportsOf(rank) / allStake)));
-        var unstaked = Enumerable
-            .Range(0, UnstakedNodes)
-            .Select(number => (new IPAddress([15, 0, (byte)(number >> 8), (byte)number]), (double)GossipOfEach));
-        List<(IPAddress, Sender)> packets = [];
+        List<(IPAddress Address, Target Port, double Rate)> streams = [(FilterUnderTest.Stakeholder, Target.Shreds, Shreds)];
+        streams.AddRange(ListUnstaked().Select(address => (address, Target.Gossip, (double)GossipOfEach)));
+        for (var rank = 0; rank < Stakeholders; rank++)
+        {
+            var share = LamportsOf(rank) / allStake;
+            streams.Add((AddressOf(rank), Target.Gossip, GossipOfEach));
+            streams.Add((AddressOf(rank), Target.Shreds, Shreds * share));
+            streams.Add((AddressOf(rank), Target.Unlearned, VotesOfEach + Repairs * share));
+        }
+
+        List<(IPAddress, Sender, Target)> packets = [];
         var upTo = 0.0;
-        foreach (var (address, rate) in staked.Concat(unstaked).Append((FilterUnderTest.Stakeholder, LeaderShreds)))
+        foreach (var (address, port, rate) in streams)
         {
             upTo += rate * PerSecond / MainnetPerSecond;
-            packets.AddRange(Enumerable.Repeat((address, Sender.ByStake), (int)Math.Round(upTo) - packets.Count));
+            packets.AddRange(Enumerable.Repeat((address, Sender.ByStake, port), (int)Math.Round(upTo) - packets.Count));
         }
 
         return packets;
     }
+
+    private static IEnumerable<IPAddress> ListUnstaked() =>
+        Enumerable.Range(0, UnstakedNodes).Select(number => new IPAddress([15, 0, (byte)(number >> 8), (byte)number]));
 
     private static ulong LamportsOf(int rank) => (ulong)(7e16 / (rank + 5));
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Slipway.Agent;
+using System.Text.Json.Nodes;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Core.Layouts;
 using Slipway.Testing.Kernel;
@@ -14,7 +14,7 @@ internal enum Protection
 {
     None,
 
-    /// <summary>An nftables rule with the filter's default rate limit for each source.</summary>
+    /// <summary>An nftables rule with the filter's default rate limit for an unknown sender of gossip.</summary>
     Nft,
 
     /// <summary>A filter that knows which packets belong to the flood.</summary>
@@ -25,12 +25,13 @@ internal enum Protection
     /// <summary>Mode guard with the quarantine.</summary>
     Quarantine,
 
-    /// <summary>Mode guard without a stake source.</summary>
-    NoStake,
+    /// <summary>Mode guard while no validator answers.</summary>
+    NoValidator,
 }
 
-/// <summary>A network namespace whose flooded port is protected by the published agent with its default limits, or by a baseline.</summary>
-internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKind flood) : IDisposable
+/// <summary>A network namespace that is protected by the published agent, or by a baseline. A stub RPC is its validator.</summary>
+/// <param name="config">The agent's configuration from a spec of 'slipway init'.</param>
+internal sealed class ProtectedNode(string agentPath, string objectPath, string config) : IDisposable
 {
     private const uint DriverMode = 4; // XDP_FLAGS_DRV_MODE
 
@@ -39,18 +40,9 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
     private FileDescriptor? _xdpLink;
     private FileDescriptor? _tcxLink;
     private Process? _agent;
+    private SolanaRpc? _validator;
 
     public VethPair Wire { get; } = new();
-
-    /// <summary>'slipway init' gives ports the role guarded, whose pools are larger than any flood of this benchmark.</summary>
-    private PortRole Role =>
-        flood.IsNone ? PortRole.Guarded
-        : flood.Port == Packets.Gossip ? PortRole.Gossip
-        : PortRole.TpuQuic;
-
-    private string Ports => flood.Ports == 1 ? $"{flood.Port}" : $"{flood.Port}-{flood.Port + flood.Ports - 1}";
-
-    private string StakeFile => Path.Combine(_folder, "stake-list.json");
 
     /// <param name="programs">priority.bpf.c, loaded.</param>
     public void Start(Protection protection, BpfObject programs)
@@ -74,24 +66,21 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
         Attach(nic => Bpf.TryLinkXdp(program, nic, DriverMode, out _xdpLink));
     }
 
-    public void WriteStakeList(bool listsNode)
+    /// <summary>Waits for the agent's next status, and returns the number of packets that it has dropped.</summary>
+    public long CountDropped()
     {
-        File.WriteAllText($"{StakeFile}.new", HonestSenders.CreateStakeList(listsNode));
-        File.Move($"{StakeFile}.new", StakeFile, overwrite: true);
-    }
+        if (_agent is null)
+        {
+            return 0;
+        }
 
-    /// <summary>Waits for the agent's next status, and returns the share of all packets that the filter has dropped.</summary>
-    public double MeasureDropped()
-    {
         var now = DateTimeOffset.UtcNow;
         if (!SpinWait.SpinUntil(() => ReadStatus()?.WrittenAt > now, TimeSpan.FromSeconds(30)))
         {
             throw new InvalidOperationException($"{agentPath} writes no status");
         }
 
-        var counters = ReadStatus()!.Counters;
-        return counters.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (double)cell.Packets)
-            / counters.Sum(cell => (double)cell.Packets);
+        return ReadStatus()!.Counters.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (long)cell.Packets);
     }
 
     public void Dispose()
@@ -99,6 +88,7 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
         _agent?.Kill();
         _agent?.WaitForExit();
         _agent?.Dispose();
+        _validator?.Dispose();
         _xdpLink?.Dispose();
         _tcxLink?.Dispose();
         _bpffs.Dispose();
@@ -118,6 +108,12 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
 
     private void StartAgent(Protection protection)
     {
+        if (protection != Protection.NoValidator)
+        {
+            var others = HonestSenders.ListNodes().Select(node => ($"{node.Address}", node.Lamports));
+            _validator = new(Wire.Node, "127.0.0.1:8899", new SolanaCluster("") { Others = [.. others] });
+        }
+
         string[] options = ["--config", WriteConfig(protection), "--object", objectPath, "--pins", _bpffs.Path, "--state", _folder];
         var start = new ProcessStartInfo("nsenter", [$"--net={Wire.Node.Path}", "--", agentPath, "run", .. options])
         {
@@ -131,33 +127,30 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
         }
     }
 
+    /// <summary>Changes only what belongs to this machine, and the mode or quarantine if they are measured.</summary>
     private string WriteConfig(Protection protection)
     {
-        if (!flood.IsNone)
+        var json = JsonNode.Parse(config)!.AsObject();
+        json.Remove("affinity");
+        json["interfaces"] = new JsonArray(new JsonObject { ["name"] = VethPair.NodeLink });
+        json["status"] = new JsonObject { ["folder"] = _folder };
+        if (protection == Protection.Enforce)
         {
-            WriteStakeList(listsNode: true);
+            json["mode"] = "enforce";
+        }
+        else if (protection == Protection.Quarantine)
+        {
+            json["quarantine"] = new JsonObject { ["cpus"] = "0", ["packetsPerSecond"] = NodeQuarantine.PacketsPerSecond };
         }
 
-        var stake = $$""" "stake": {"file": "{{StakeFile}}", "refreshSeconds": {{(flood.IsNone ? 1 : 60)}} }, """;
-        var quarantine = $$""" "quarantine": {"cpus": "0", "packetsPerSecond": {{NodeQuarantine.PacketsPerSecond}} }, """;
-        var configFile = Path.Combine(_folder, "config.json");
-        File.WriteAllText(
-            configFile,
-            $$"""
-            {
-              "mode": "{{(protection == Protection.Enforce ? "enforce" : "guard")}}",
-              {{(protection == Protection.Quarantine ? quarantine : "")}}
-              "interfaces": [{"name": "{{VethPair.NodeLink}}"}],
-              "ports": [{"ports": "{{Ports}}/udp", "role": "{{EnumNames.Format(Role)}}"}],
-              {{(protection == Protection.NoStake ? "" : stake)}}
-              "status": {"folder": "{{_folder}}"}
-            }
-            """
-        );
-        return configFile;
+        var file = Path.Combine(_folder, "config.json");
+        File.WriteAllText(file, json.ToJsonString());
+        return file;
     }
 
-    private bool IsAgentReady() => ReadStatus() is { Interfaces: [{ Attach: "driver-frags" }] };
+    private bool IsAgentReady() =>
+        ReadStatus() is { Interfaces: [{ Attach: "driver-frags" }] } status
+        && (_validator is null || status.Stake is { HasNode: true, ShredVersion: SolanaCluster.ShredVersion });
 
     private AgentStatus? ReadStatus()
     {
@@ -168,8 +161,8 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
     private void AddRateLimitRule()
     {
         var limit = LimitTable
-            .Create([], [Role])
-            .Single(entry => entry.Role == Role && entry is { Group: PeerGroup.Unknown, Scope: LimitScope.Source })
+            .Create([], [])
+            .Single(entry => entry is { Role: PortRole.Gossip, Group: PeerGroup.Unknown, Scope: LimitScope.Source })
             .Limit!;
         Tool.RunIn(
             Wire.Node,
@@ -178,7 +171,7 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
             "add table ip node;",
             "add chain ip node early { type filter hook prerouting priority raw; };",
             "add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; };",
-            $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {Ports}",
+            $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport 8000-8030",
             $"update @sources {{ ip saddr limit rate over {limit.PacketsPerSecond}/second burst {limit.Burst} packets }} drop"
         );
     }

@@ -23,16 +23,16 @@ internal sealed unsafe class TrafficSource : IDisposable
         foreach (var (index, packet) in (flood.IsNone ? HonestSenders.ListMainnetPackets() : HonestSenders.ListPackets(flood)).Index())
         {
             Shared->Honest[2 * index] = BitConverter.ToUInt32(packet.Address.GetAddressBytes());
-            Shared->Honest[2 * index + 1] = (uint)packet.Sender;
+            Shared->Honest[2 * index + 1] = (uint)packet.Sender | (uint)packet.Port << 16;
         }
 
         Shared->FirstSource = flood.FirstSource;
         Shared->Sources = flood.Sources;
         Shared->IsFragments = flood.IsFragments ? 1 : 0;
         Shared->Ports = flood.Ports;
-        Shared->SocketPort = flood.Port;
+        Shared->SocketPort = (long)flood.Target;
         _generator = new PacketGenerator(wire, programs, "send_mixed");
-        _frame = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, flood.Port, flood.Payload);
+        _frame = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, (ushort)flood.Target, flood.CreatePayload());
         Convert.FromHexString(wire.Nic.Mac.Replace(":", "", StringComparison.Ordinal)).CopyTo(_frame, 0);
     }
 

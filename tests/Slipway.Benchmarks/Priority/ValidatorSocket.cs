@@ -6,7 +6,7 @@ using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Priority;
 
-/// <summary>The UDP socket of the flooded port. It counts the datagrams that it reads by their labels.</summary>
+/// <summary>The UDP socket of the flooded port. </summary>
 internal sealed unsafe partial class ValidatorSocket : IDisposable
 {
     public const int Batch = 64;
@@ -23,7 +23,6 @@ internal sealed unsafe partial class ValidatorSocket : IDisposable
     private const int DoNotWait = 0x40; // MSG_DONTWAIT
 
     private readonly Socket _socket;
-    private readonly long[] _received = new long[TrafficSource.Phases * TrafficSource.Senders];
 
     public ValidatorSocket(NetworkNamespace node, ushort port)
     {
@@ -33,7 +32,8 @@ internal sealed unsafe partial class ValidatorSocket : IDisposable
     }
 
     /// <summary>Reads up to <see cref="Batch"/> waiting datagrams, and returns their number.</summary>
-    public int ReadBatch()
+    /// <param name="counts">Counts the datagrams by the phase and sender in their labels; null to discard them.</param>
+    public int ReadBatch(long[]? counts)
     {
         var payloads = stackalloc byte[Batch * ReadBytes];
         var vectors = stackalloc IoVector[Batch];
@@ -48,13 +48,11 @@ internal sealed unsafe partial class ValidatorSocket : IDisposable
         for (var index = 0; index < count; index++)
         {
             var label = payloads + index * ReadBytes + LabelOffset;
-            _received[label[0] * TrafficSource.Senders + label[1]]++;
+            counts?[label[0] * TrafficSource.Senders + label[1]] += 1;
         }
 
         return count;
     }
-
-    public long CountReceived(Phase phase, Sender sender) => _received[(int)phase * TrafficSource.Senders + (int)sender];
 
     public void Dispose() => _socket.Dispose();
 

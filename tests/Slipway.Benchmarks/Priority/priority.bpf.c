@@ -27,7 +27,8 @@ struct stream {
 	__u64 sent[PHASES][SENDERS];
 	struct {
 		__be32 address;
-		__u32 sender;
+		__u16 sender;
+		__u16 port;
 	} honest[HONEST_PER_SECOND];
 } stream SEC(".data.stream");
 
@@ -54,6 +55,7 @@ int send_mixed(struct xdp_md *ctx)
 	if (draw < HONEST_PER_SECOND) {
 		sender = stream.honest[draw].sender;
 		ip->saddr = stream.honest[draw].address;
+		udp->dest = bpf_htons(stream.honest[draw].port);
 	} else {
 		ip->saddr = bpf_htonl(stream.first_source + random_below(stream.sources));
 		udp->dest = bpf_htons(bpf_ntohs(udp->dest) + random_below(stream.ports));

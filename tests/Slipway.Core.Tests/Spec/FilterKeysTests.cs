@@ -169,7 +169,6 @@ public sealed class FilterKeysTests
     [InlineData(Guard + ", quarantine: true, version: 0.3.0", "client: agave, " + Apart, "error: xdp.quarantine: the extension")]
     [InlineData("mode: observe, quarantine: true", "client: agave, " + Apart, "nothing is quarantined")]
     [InlineData("marks: {metadata: true}", "client: agave", "the XDP filter is off")]
-    [InlineData("mode: observe, marks: {stakedDscp: 46}", "client: agave", "there is no stake source")]
     [InlineData("mode: observe, marks: {knownDscp: 10}", "client: agave, xdpSlot: tcx", "no packet is marked on v1")]
     public void A_quarantine_or_mark_that_cannot_work_is_named(string xdp, string profile, string? finding)
     {

@@ -110,7 +110,7 @@ public sealed class FilterWayTests
         // Earlier releases removed the document for mode off, and the agent went on with its last one.
         await ApplyAsync(enforcing, FilterSettings.Remove(enforcing));
         Assert.Contains("drops packets although", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
-        Assert.Contains("off in the spec, but active on w1", (await lab.SlipwayAsync("status")).Out, StringComparison.Ordinal);
+        Assert.Matches("enforce on w1, but off in the spec", (await lab.SlipwayAsync("status")).Out);
         Assert.Contains("mode is enforce, not off", (await lab.DoctorAsync("-o", "json")).Out, StringComparison.Ordinal);
         Assert.Equal(2, (await lab.PlanAsync()).ExitCode);
         await ArriveAsync("Off", "xdp", "mode", "off");

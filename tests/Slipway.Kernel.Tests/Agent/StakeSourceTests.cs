@@ -33,7 +33,7 @@ public sealed class StakeSourceTests : IDisposable
     public StakeSourceTests() => _home = new AgentHome(_wire.Node);
 
     [Fact]
-    public void A_source_that_turns_bad_costs_no_stakeholder_a_packet_and_what_it_taught_of_ports_expires()
+    public void A_source_that_turns_bad_takes_no_stake_away_and_ends_the_payload_checks_if_it_gives_no_answer()
     {
         Configure($"http://{Local}", "\"refreshSeconds\": 1, \"timeoutSeconds\": 1");
         using var rpc = new SolanaRpc(_wire.Node, Local, s_cluster);
@@ -47,12 +47,20 @@ public sealed class StakeSourceTests : IDisposable
             _home.Until(status => Dropped(status) == before + 50);
 
             change(rpc);
-            _home.Until(status => status.Stake is { ShredVersion: 0, LastError: not null });
+            if (rpc.Instead is null)
+            {
+                // The validator's own entry is right although its stakes are not.
+                var status = _home.Until(status => status.Stake is { LastError: not null });
+                Assert.Equal(SolanaCluster.ShredVersion, status.Stake!.ShredVersion);
+            }
+            else
+            {
+                _home.Until(status => status.Stake is { ShredVersion: 0, LastError: not null });
+                gossip.Send(Packets, bytes: 2);
+                var received = gossip.Receive(Packets);
+                Assert.True(received == Packets, $"{answer}: {received} of {Packets} came");
+            }
 
-            // No gossip, and more than a stranger may send: now it passes.
-            gossip.Send(Packets, bytes: 2);
-            var received = gossip.Receive(Packets);
-            Assert.True(received == Packets, $"{answer}: {received} of {Packets} came");
             Assert.Equal((FilterMode.Enforce, 40), (_home.Status()!.Mode, _home.Status()!.Stake!.Staked));
             (rpc.Instead, rpc.Cluster) = (null, s_cluster);
         }

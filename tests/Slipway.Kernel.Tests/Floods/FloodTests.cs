@@ -47,13 +47,17 @@ public sealed class FloodTests
     }
 
     [Theory]
-    [InlineData(PortRole.Gossip)]
-    [InlineData(PortRole.TpuQuic)]
-    public void One_stranger_gets_half_of_the_pool_and_takes_nothing_from_a_stakeholder(PortRole role)
+    [InlineData(PortRole.Gossip, LimitScope.Source, 1)]
+    [InlineData(PortRole.TpuQuic, LimitScope.Total, 2)]
+    public void One_stranger_gets_its_own_burst_or_half_of_the_pools_and_takes_nothing_from_a_stakeholder(
+        PortRole role,
+        LimitScope scope,
+        int part
+    )
     {
         var passed = Flood(role, PeerGroup.Unknown, Reason.SourceLimit, () => s_stranger);
 
-        Assert.Equal(DefaultBurst(role, PeerGroup.Unknown, LimitScope.Total) / 2, passed);
+        Assert.Equal(DefaultBurst(role, PeerGroup.Unknown, scope) / part, passed);
     }
 
     /// <returns>The number of the flood's packets that passed. All others must be counted as dropped for that reason.</returns>

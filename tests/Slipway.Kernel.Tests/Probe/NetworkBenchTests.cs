@@ -4,6 +4,7 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Spec;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Kernel.Tests.Probe;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Slipway.Core.Probes.Reports;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Probe;

@@ -9,8 +9,8 @@ namespace Slipway.Kernel.Tests.Recorded;
 
 /// <summary>
 /// The packets of a real validator's life pass the real agent's filter while it drops. One sender sends all kinds at once, each at twice
-/// its peak. The agent has the default limits and the recorded answers of the validator's RPC, and a socket overflows meanwhile.
-/// Mode enforce drops everything that mode guard would.
+/// its peak, or at its peak if all kinds share the limit of one role. The agent has the default limits and the recorded answers of the
+/// validator's RPC, and a socket overflows meanwhile. Mode enforce drops everything that mode guard would.
 /// </summary>
 [Collection(nameof(Alone))]
 public sealed class AgaveTrafficTests : IDisposable
@@ -51,7 +51,7 @@ public sealed class AgaveTrafficTests : IDisposable
             AttachMatrixTests.Attached(status, "driver-frags") && status.Stake is { HasNode: true, Stale: null }
         );
 
-        var sent = senders.Sum(sender => Replay(recording, wire, sender.Address));
+        var sent = senders.Sum(sender => Replay(recording, wire, sender.Address, times: learnsPorts ? 2 : 1));
         // The one frame that must be dropped shows that the filter did drop meanwhile.
         wire.Send(recording.Frames.First(frame => frame.Port == "tvu").From("127.0.0.1"));
 
@@ -82,7 +82,8 @@ public sealed class AgaveTrafficTests : IDisposable
     }
 
     /// <summary>
-    /// Packets a second from one sender. Repair is Agave's budget of 12 MB a second (2,799 requests and 5,045 answers were measured).
+    /// Packets a second from one sender. Repair requests are Agave's budget of 12 MB a second (2,799 were measured); the answers
+    /// are as measured.
     /// Shreds are all those of a load test with 3,000 data shreds a slot; gossip is 1,024 pull requests twice a second. Votor's is
     /// VOTOR_RATE_LIMIT_PPS (8 were measured).
     /// </summary>
@@ -90,7 +91,8 @@ public sealed class AgaveTrafficTests : IDisposable
         port switch
         {
             _ when isHandshake => 3,
-            "serve-repair" or "repair" => 9_700,
+            "serve-repair" => 9_700,
+            "repair" => 5_045,
             "tvu" => 15_000,
             "gossip" => 2_048,
             "tpu-quic" or "tpu-forwards-quic" or "rpc-send-client" => 1_000,
@@ -103,12 +105,12 @@ public sealed class AgaveTrafficTests : IDisposable
         status.Counters.Where(which).Sum(cell => (long)cell.Packets);
 
     /// <returns>How many frames were sent; every recorded one is among them.</returns>
-    private static long Replay(AgaveRecording recording, FrameSender wire, string source)
+    private static long Replay(AgaveRecording recording, FrameSender wire, string source, int times)
     {
         var streams = recording
             .Frames.GroupBy(frame => (frame.Port, IsHandshake: frame.Kind is "quic-initial" or "tcp-syn"))
             .Select(kind =>
-                (Rate: 2 * Peak(kind.Key.Port, kind.Key.IsHandshake), Frames: kind.Select(frame => frame.From(source)).ToList())
+                (Rate: times * Peak(kind.Key.Port, kind.Key.IsHandshake), Frames: kind.Select(frame => frame.From(source)).ToList())
             )
             .ToList();
         Assert.All(streams, stream => Assert.InRange(stream.Frames.Count, 1, stream.Rate * Seconds));

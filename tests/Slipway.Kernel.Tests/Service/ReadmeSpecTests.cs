@@ -1,13 +1,12 @@
+using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Recorded;
-using Slipway.MachineConfig.Versions;
-using Slipway.Rehearsal;
 using Slipway.Testing.Kernel;
+using Slipway.Testing.Simulation;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Kernel.Tests.Service;
 
@@ -20,14 +19,10 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
     private const int HonestBatch = 100;
 
     private readonly TalosHost _host = new(shipped);
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("slipway-readme-");
+
     private readonly Random _random = new(1);
 
-    public void Dispose()
-    {
-        _host.Dispose();
-        _folder.Delete(recursive: true);
-    }
+    public void Dispose() => _host.Dispose();
 
     [Fact]
     public async Task A_flood_is_dropped_and_an_honest_sender_passes_without_a_validator_or_a_stake_source()
@@ -63,18 +58,47 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
         Assert.True(dropped > passed, $"the filter dropped {dropped} packets and passed {passed}, of which up to {sent} were honest");
     }
 
-    private static long Count(AgentStatus status, Verdict verdict) =>
-        status.Counters.Where(cell => cell.Role == PortRole.Guarded && cell.Verdict == verdict).Sum(cell => (long)cell.Packets);
-
-    private static string FindAgentConfig(string machineConfig)
+    [Theory]
+    [InlineData("11.0.0.1", 0)]
+    [InlineData("45.0.0.1", 11)]
+    public async Task One_address_is_held_to_its_limit_without_kernel_loss_and_gains_nothing_by_a_pause(string address, int pauseSeconds)
     {
-        var yaml = new YamlStream();
-        yaml.Load(new StringReader(machineConfig));
-        var service = yaml
-            .Documents.Select(document => (YamlMappingNode)document.RootNode)
-            .Single(root => root.Children.ContainsKey("configFiles"));
-        return service["configFiles"][0]["content"].ToString();
+        var (config, link) = await RenderAgentConfigAsync();
+        using var validator = new SolanaRpc(_host.Wire.Node, "127.0.0.1:8899", new SolanaCluster("45.0.0"));
+        using var flooder = new FrameSender(_host.Wire);
+        RenameLink(link);
+        _host.Configure(config);
+        using var service = _host.Start();
+        _host.Until(status => status is { Interfaces: [{ Attach: "driver-frags" }], Stake: { HasNode: true, ShredVersion: > 0 } });
+        var ping = Frames.Udp(IPAddress.Parse(address), IPAddress.Parse("10.77.0.1"), 5000, Port, Frames.Tagged(4, 132));
+
+        Pulse(seconds: 2);
+        await Task.Delay(TimeSpan.FromSeconds(pauseSeconds), TestContext.Current.CancellationToken);
+        var before = AwaitStatus();
+        Pulse(seconds: 0.3);
+        var after = AwaitStatus();
+
+        Assert.True(after.Guard is { Arms: 1, ArmsByLoss: 0 });
+        Assert.Equal(0, Count(after, Verdict.WouldDrop) - Count(before, Verdict.WouldDrop));
+        Assert.InRange(
+            Count(after, Verdict.Pass) - Count(before, Verdict.Pass),
+            1,
+            (Count(after, Verdict.Drop) - Count(before, Verdict.Drop)) / 5
+        );
+
+        void Pulse(double seconds)
+        {
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < seconds; )
+            {
+                flooder.Send(ping);
+            }
+        }
     }
+
+    private static long Count(AgentStatus status, Verdict verdict) =>
+        status
+            .Counters.Where(cell => cell.Role is PortRole.Guarded or PortRole.Gossip && cell.Verdict == verdict)
+            .Sum(cell => (long)cell.Packets);
 
     /// <summary>Sends from random addresses to all guarded ports. The frames have no valid MAC, so no socket gets them.</summary>
     private void Flood(FrameSender flooder)
@@ -87,6 +111,12 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
         }
     }
 
+    private AgentStatus AwaitStatus()
+    {
+        var now = DateTimeOffset.UtcNow;
+        return _host.Until(status => status.WrittenAt > now);
+    }
+
     private void RenameLink(string name)
     {
         _host.Wire.Node.Ip("link", "set", VethPair.NodeLink, "down");
@@ -94,35 +124,11 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
     }
 
     /// <returns>The agent's file from the worker's machine config, and the name of the worker's NIC.</returns>
-    private async Task<(string Config, string Link)> RenderAgentConfigAsync()
+    private static async Task<InitialAgentConfig> RenderAgentConfigAsync()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var readme = await File.ReadAllTextAsync(Path.Combine(AgentBuild.Root(), "README.md"), cancellationToken);
         var options = Regex.Match(readme, @"\nslipway init --nodes \S+ (.*--mtu 9000.*) > cluster\.yaml\n").Groups[1].Value;
-        using var clock = VirtualClock.Leaping();
-        await using var machines = await RehearsalHost.StartAsync(
-            new RehearsalOptions
-            {
-                ControlPlanes = 1,
-                Workers = 1,
-                Talos = new ReleaseVersion(1, 13, 9),
-                Kubernetes = new ReleaseVersion(1, 33, 5),
-                Time = clock,
-            },
-            cancellationToken
-        );
-        var nodes = string.Join(',', machines.Nodes.Select(node => node.Address));
-        var rendered = Programs.Run(
-            "bash",
-            "-ec",
-            $"""
-            cd '{_folder.FullName}'
-            PATH='{AppContext.BaseDirectory}':$PATH
-            slipway init --nodes {nodes} --offline {options} > cluster.yaml
-            slipway secrets generate >&2
-            slipway config render --node worker1 --show-secrets
-            """
-        );
-        return (FindAgentConfig(rendered), machines.Nodes[1].LinkName);
+        return await InitialAgentConfig.RenderAsync(options, cancellationToken);
     }
 }

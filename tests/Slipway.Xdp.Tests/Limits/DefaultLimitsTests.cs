@@ -1,7 +1,6 @@
 using System.Net;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
-using Slipway.Agent.Guarding;
 using Slipway.Agent.Stake;
 using Slipway.Xdp.Limits;
 using Slipway.Xdp.Reference;
@@ -26,18 +25,23 @@ public sealed class DefaultLimitsTests
     [InlineData(PortRole.ServeRepair, PeerGroup.Unknown, 1, 2_799)]
     [InlineData(PortRole.ServeRepair, PeerGroup.Known, 1, 9_708)]
     [InlineData(PortRole.Repair, PeerGroup.Unknown, 1, 5_045)]
-    [InlineData(PortRole.Repair, PeerGroup.Staked, 10, 9_708)]
+    [InlineData(PortRole.Repair, PeerGroup.Staked, 10, 3_200)]
     [InlineData(PortRole.Gossip, PeerGroup.Unknown, 1, 2_048)]
-    [InlineData(PortRole.Gossip, PeerGroup.Staked, 2_000, 50)]
-    [InlineData(PortRole.Tvu, PeerGroup.Staked, 1, 163_840)]
-    [InlineData(PortRole.Tvu, PeerGroup.Known, 2, 163_840)]
-    [InlineData(PortRole.Tvu, PeerGroup.Unknown, 1, 15_000)]
+    [InlineData(PortRole.Gossip, PeerGroup.Staked, 2_000, 20)]
+    [InlineData(PortRole.Tvu, PeerGroup.Staked, 1, 18_000)]
+    [InlineData(PortRole.Tvu, PeerGroup.Known, 2, 18_000)]
+    [InlineData(PortRole.Tvu, PeerGroup.Unknown, 1, 18_000)]
     [InlineData(PortRole.Vote, PeerGroup.Staked, 2_000, 20)]
     [InlineData(PortRole.TpuQuic, PeerGroup.Unknown, 1, 6_400)]
     [InlineData(PortRole.TpuQuic, PeerGroup.Unknown, 500, 200)]
     [InlineData(PortRole.TpuQuic, PeerGroup.Staked, 10, 40_000)]
     [InlineData(PortRole.Quic, PeerGroup.Staked, 2_000, 70)]
-    public void Twice_the_protocols_rate_passes_whether_the_port_has_its_role_or_not(PortRole role, PeerGroup group, int senders, int each)
+    public void Twice_the_highest_legitimate_rate_passes_whether_the_port_has_its_role_or_not(
+        PortRole role,
+        PeerGroup group,
+        int senders,
+        int each
+    )
     {
         foreach (var node in new[] { new Node(role, group), new Node(PortRole.Guarded, group) })
         {
@@ -111,11 +115,11 @@ public sealed class DefaultLimitsTests
     [Theory]
     [InlineData(PortRole.Vote, 0, 700)]
     [InlineData(PortRole.Gossip, 0, 700)]
-    [InlineData(PortRole.Tvu, 0, 4_000)]
+    [InlineData(PortRole.Tvu, 0, 1_200)]
     [InlineData(PortRole.Guarded, Stakeholders - 1, 100)]
     public void Forged_stakeholders_take_nothing_from_one_whose_rate_follows_its_stake(PortRole role, int honest, int perSecond)
     {
-        var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: Flood.MinShare);
+        var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: 0.1);
 
         var found = node.Send(seconds: 3, (400_000, number => 1 + number % 1000), (perSecond, _ => honest));
 
@@ -125,27 +129,30 @@ public sealed class DefaultLimitsTests
 
     [Theory]
     [InlineData(PortRole.Guarded, PeerGroup.Staked, 80_000)]
-    [InlineData(PortRole.Gossip, PeerGroup.Known, 200_000)]
+    [InlineData(PortRole.TpuQuic, PeerGroup.Known, 200_000)]
     [InlineData(PortRole.TpuQuic, PeerGroup.Unknown, 20_000)]
     [InlineData(PortRole.Rpc, PeerGroup.Unknown, 2_000)]
-    public void One_address_loses_nothing_while_its_pool_has_room(PortRole role, PeerGroup group, int perSecond) =>
-        Assert.Equal(0, new Node(role, group).Send(seconds: 3, (perSecond, _ => 0)).Single().Dropped);
+    public void One_sender_of_transactions_or_requests_loses_nothing_while_its_pool_has_room(
+        PortRole role,
+        PeerGroup group,
+        int perSecond
+    ) => Assert.Equal(0, new Node(role, group).Send(seconds: 3, (perSecond, _ => 0)).Single().Dropped);
 
     [Fact]
-    public void One_loud_stranger_gets_what_the_others_leave_of_the_pool()
+    public void One_loud_stranger_is_held_to_its_own_limit()
     {
         var node = new Node(PortRole.Gossip, PeerGroup.Unknown);
 
-        var found = node.Send(seconds: 3, (300_000, _ => 0), (30_000, number => 1 + number % 10));
+        var found = node.Send(seconds: 3, (300_000, _ => 0), (10_000, number => 1 + number % 10));
 
-        Assert.InRange(found[0].Passed, 3 * 11_000, 3 * 11_558 + node.Limit.TotalBurst!.Value);
+        Assert.InRange(found[0].Passed, 3 * 4_096, 3 * 4_100 + node.Limit.SourceBurst!.Value);
         Assert.Equal(0, found[1].Dropped);
     }
 
     [Theory]
-    [InlineData(4_400, 0UL, 41_558)]
-    [InlineData(100_000, 0UL, 41_558)]
-    [InlineData(100_000, 1UL, 41_558 + 4_000 * 64)]
+    [InlineData(4_400, 0UL, 40_000)]
+    [InlineData(100_000, 0UL, 40_000)]
+    [InlineData(100_000, 1UL, 40_000 + 4_000 * 64)]
     public void The_sum_of_the_reserves_is_bounded_however_many_peers_there_are(int peers, ulong lamports, int most)
     {
         var addresses = Enumerable.Range(1, peers).Select(number => StakedAddress.Create(new IPAddress((uint)number), lamports));
@@ -187,7 +194,7 @@ public sealed class DefaultLimitsTests
             .ToDictionary(limit => (limit.Role, limit.Group));
 
         Assert.True(
-            limits[(PortRole.Vote, PeerGroup.Unknown)] is { TotalRate: 7, NewcomerRate: 5_000, SourceRate: 20_000, IsSourceSoft: true }
+            limits[(PortRole.Vote, PeerGroup.Unknown)] is { TotalRate: 7, NewcomerRate: 5_000, SourceRate: 20_000, IsSourceSoft: false }
         );
         Assert.True(limits[(PortRole.Tvu, PeerGroup.Unknown)] is { TotalRate: null, NewcomerRate: null, IsSourceSoft: false });
         Assert.True(limits[(PortRole.Vote, PeerGroup.Staked)] is { SourceRate: 5, IsFlat: false });

@@ -1,7 +1,6 @@
 using System.Net;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
-using Slipway.Agent.Guarding;
 using Slipway.Agent.Stake;
 using Slipway.Xdp.Reference;
 using Slipway.Xdp.Status;
@@ -141,7 +140,7 @@ public sealed class SharedPoolTests
         var limit = PlannedLimits
             .Create(new LimitsConfig(), [ports], isOurs: group == PeerGroup.Staked, isCurrent: false)
             .Single(limit => limit.Role == PortRole.Guarded && limit.Group == group);
-        var shrunk = limit with { TotalRate = (int)(limit.TotalRate!.Value * Flood.MinShare) };
+        var shrunk = limit with { TotalRate = 300_000 };
         return AgentTablesReader.ReadLimits([shrunk], Hz)[(PortRole.Guarded, group)];
     }
 }

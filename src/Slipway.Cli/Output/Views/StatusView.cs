@@ -98,7 +98,12 @@ internal static class StatusView
         {
             var groups = status
                 .ValidatorProtection.GroupBy(
-                    node => (Mode: node.IsFilterMissing ? node.FilterProtection!.Label : node.Filter, Protection: node.FilterProtection!),
+                    node =>
+                        (
+                            Mode: node.IsFilterMissing ? node.FilterProtection!.Label : node.Filter,
+                            node.RunningFilter,
+                            Protection: node.FilterProtection!
+                        ),
                     node => node.Node
                 )
                 .ToList();
@@ -109,11 +114,11 @@ internal static class StatusView
 
             foreach (var (index, nodes) in groups.Index())
             {
-                var (mode, protection) = nodes.Key;
+                var (mode, running, protection) = nodes.Key;
                 var names = ShortList.Names([.. nodes], 5);
                 var isActive = protection.DropsFloods || protection.State == FilterState.Observing;
                 var off = groups.Count == 1 ? "off" : $"off on {names}";
-                var unwanted = isActive ? $"off in the spec, but active on {names}" : off;
+                var unwanted = isActive ? $"{running} on {names}, but off in the spec" : off;
                 Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
                 // Skip a filter whose state is unknown, or that is enabled but missing. The findings at the end of the output explain these
                 // cases and suggest a fix.

@@ -16,6 +16,9 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
     private string? XdpRefusal { get; init; }
 
+    /// <summary>Says that the XDP filter runs at tc, and why; null if it runs at XDP.</summary>
+    public string? TcReason => XdpRefusal is null ? null : $"{XdpRefusal}, so the XDP filter runs at the tc hook, which needs more CPU";
+
     /// <summary>
     /// The machine's NUMA node count. It is part of the record's equality, so that machines with different counts get separate profiles:
     /// their NICs may be local to different CPUs.
@@ -84,9 +87,9 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     public IEnumerable<string> Lines(ValidatorClient client, long? memoryMib)
     {
         yield return $"client: {client.Text()}";
-        if (XdpRefusal is not null)
+        if (TcReason is not null)
         {
-            yield return $"xdpSlot: tcx # {XdpRefusal}, so the XDP filter runs at the tc hook, which needs more CPU";
+            yield return $"xdpSlot: tcx # {TcReason}";
         }
 
         yield return "cpus:";
@@ -108,7 +111,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             yield return string.Create(CultureInfo.InvariantCulture, $"  2Mi: {pages.Huge}");
         }
 
-        if (Queues is { } queues)
+        // Firedancer sets the number of queues itself, and does not run with another one.
+        if (Queues is { } queues && client != ValidatorClient.Firedancer)
         {
             yield return "nic:";
             yield return string.Create(CultureInfo.InvariantCulture, $"  queues: {queues}");

@@ -205,8 +205,6 @@ public static class SpecWriter
         lines.Comment(0, "The XDP filter's mode is off, observe, guard (drops packets only during a flood) or enforce.");
         lines.Append(0, "xdp:");
         lines.Append(2, $"mode: {draft.Filter.ToString().ToLowerInvariant()}");
-        const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
-        lines.Append(2, draft.Validator is not null ? Stake : $"#{Stake} # uncomment this once a validator runs");
     }
 
     private static string DescribeRouter(MasqueradeProfile masquerade) =>

@@ -36,6 +36,11 @@ public static class ClusterImport
         }
 
         var draft = new ImportDraft(cluster, chosen);
+        foreach (var reason in draft.ListTcReasons())
+        {
+            output.Note(reason);
+        }
+
         if (cluster.NeedsNewCilium)
         {
             var masquerade = draft.Draft.Masquerade.ToString().ToLowerInvariant();

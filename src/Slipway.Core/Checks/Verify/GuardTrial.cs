@@ -25,7 +25,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     private const int KnockSeconds = 3;
 
     /// <summary>
-    /// The duration of the UDP load. It is shorter than the 10 seconds for which guard mode keeps the rate limits active.
+    /// The duration of the UDP load. It is shorter than the time for which guard mode keeps the rate limits active.
     /// </summary>
     public const int Seconds = 5;
 

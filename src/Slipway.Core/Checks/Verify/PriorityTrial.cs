@@ -51,7 +51,7 @@ internal static class PriorityTrial
         {
             return Verdict.Skipped(
                 "not measured: the rate limit for an unknown sender on the gossip port is too high to test safely. The default is low "
-                    + "enough when xdp.stake.rpc is http://127.0.0.1:8899, which tells the agent the validator's ports"
+                    + "enough once the agent has learned the validator's ports"
             );
         }
 

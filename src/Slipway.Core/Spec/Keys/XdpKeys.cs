@@ -32,8 +32,8 @@ internal static class XdpKeys
             .Key(
                 "stake",
                 Stake(),
-                "The stake source, from which the XDP filter learns the addresses of staked validators. With a stake source, staked "
-                    + "senders have priority during a flood. Without one, the filter treats all senders alike.",
+                "The stake source, from which the XDP filter learns the addresses of staked validators, who have priority "
+                    + "during a flood. By default, the source is the validator on each node, if one runs.",
                 (xdp, stake) => xdp with { Stake = stake }
             )
             .Key(
@@ -95,8 +95,7 @@ internal static class XdpKeys
             .Key(
                 "rpc",
                 Text(SolanaFormats.Rpc, text => new Uri(text)),
-                "HTTPS URL of a Solana RPC, or http://127.0.0.1:8899 for the validator on each node, which must run with --full-rpc-api. "
-                    + "A local validator also reports the role of each of its ports, which lets the filter check the content of packets.",
+                "HTTPS URL of a Solana RPC, or http://127.0.0.1:8899 for the validator on each node, which must run with --full-rpc-api.",
                 (stake, url) => stake with { Rpc = url }
             )
             .Key(
@@ -104,7 +103,7 @@ internal static class XdpKeys
                 FileName,
                 "A stake list: a JSON file that maps IP addresses to their stake in lamports. Use it for nodes that cannot reach an RPC. "
                     + "The list is stored in the machine config, so update the file and run 'slipway up' regularly. If the list is more "
-                    + "than 2 days old, unknown senders get larger rate limits, and the filter does not check payloads.",
+                    + "than 2 days old, unknown senders get larger rate limits.",
                 (stake, file) => stake with { File = file.Path, FileLine = file.Line }
             );
 }

@@ -173,10 +173,6 @@ internal static class FilterRules
         {
             yield return Warn(spec, file, key, "no packet is marked while the XDP filter is off", "set xdp.mode to observe or guard");
         }
-        else if (marks.StakedDscp is not null && spec.Xdp.Stake is null)
-        {
-            yield return Warn(spec, file, key, "no packet gets stakedDscp, because there is no stake source", "set xdp.stake");
-        }
 
         List<string> atTc = [.. ValidatorNodes.Find(spec).Where(node => XdpSlots.Choose(node) == XdpSlots.Tcx).Select(node => node.Name)];
         if (atTc.Count > 0)

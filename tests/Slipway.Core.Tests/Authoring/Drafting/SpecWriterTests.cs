@@ -462,11 +462,19 @@ public sealed class SpecWriterTests
     }
 
     [Fact]
-    public void A_draft_without_a_validator_has_no_source_of_stake()
+    public void Firedancer_chooses_the_number_of_queues_itself()
     {
-        var text = SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1"))]));
+        var seen = Observed("w1") with { Cores = 32, Threads = 64, Links = [Subjects.Nic("eth0", "10.0.0.21", 1500, driver: "mlx5_core")] };
+        var worker = Node("10.0.0.21", NodeRole.Worker, seen) with
+        {
+            Queues = new Dictionary<string, int> { ["eth0"] = 63 },
+            Client = ValidatorClient.Firedancer,
+        };
 
-        Assert.Null(SpecReader.Read("cluster.yaml", text).Spec!.Xdp.Stake);
+        var text = SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1")), worker]));
+
+        Assert.Contains("client: firedancer", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("queues:", text, StringComparison.Ordinal);
     }
 
     [Fact]

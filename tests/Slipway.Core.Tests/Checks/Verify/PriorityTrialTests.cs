@@ -84,9 +84,9 @@ public sealed class PriorityTrialTests
     }
 
     [Theory]
-    [InlineData(false, "88358")]
-    [InlineData(true, "98358")]
-    public void With_the_agents_own_defaults_the_load_is_twice_the_strangers_pool(bool hasQuarantine, string rate)
+    [InlineData(false, "19010")]
+    [InlineData(true, "29010")]
+    public void With_the_agents_own_defaults_the_load_is_far_above_a_strangers_limit(bool hasQuarantine, string rate)
     {
         PortStatus[] ports =
         [

@@ -26,7 +26,14 @@ public sealed class FilterProtectionTests
     [Theory]
     [InlineData("off", "null", Current, "off: it was switched off")]
     [InlineData("observe", Listed, Current, "observing: mode observe drops nothing")]
-    [InlineData("guard", "null", Current, "protecting, without priority for stake (xdp.stake is not set)")]
+    [InlineData("guard", "null", Current, "protecting, without priority for stake (no validator responds on the node)")]
+    [InlineData("guard", "null", Current + """, "version": "0.7.0" """, "protecting, without priority for stake (xdp.stake is not set)")]
+    [InlineData(
+        "guard",
+        Listed,
+        Current + """, "interfaces": [{"name": "eth0", "slot": "own", "attach": "tcx", "why": "no XDP at MTU 9000"}]""",
+        "protecting with priority for stake; it runs at tc instead of XDP on eth0, which needs more CPU (no XDP at MTU 9000)"
+    )]
     [InlineData("guard", Unlisted, Current, "protecting, without priority for stake until a validator runs")]
     [InlineData("enforce", Stale, Current, "protecting, without priority for stake (the source is unreachable)")]
     [InlineData("guard", Listed, Current, "protecting with priority for stake")]

@@ -62,10 +62,10 @@ public sealed class RpcStakeSourceTests
             """;
         await using var rpc = FakeRpc.Create(Answers.Votes((1, Sol)), own, identity: 1);
 
-        var table = await ReadAsync(rpc);
+        var contact = await ReadContactAsync(rpc);
 
         var node = IPAddress.Parse("192.0.2.1");
-        Assert.Equal((Answers.Key(1), 50093), (table.Own!.Identity, table.Own.ShredVersion));
+        Assert.Equal(50093, contact!.ShredVersion);
         Assert.Equal(
             [
                 new LearntPort(node, TransportProtocol.Udp, 8001, PortRole.Gossip),
@@ -76,7 +76,7 @@ public sealed class RpcStakeSourceTests
                 new LearntPort(node, TransportProtocol.Tcp, 8899, PortRole.Rpc),
                 new LearntPort(node, TransportProtocol.Tcp, 8900, PortRole.Rpc),
             ],
-            table.Own.Ports
+            contact.Ports
         );
     }
 
@@ -88,7 +88,7 @@ public sealed class RpcStakeSourceTests
             """;
         await using var rpc = FakeRpc.Create(Answers.Votes((1, Sol)), own, identity: 1);
 
-        Assert.Equal([8005], (await ReadAsync(rpc)).Own!.Ports.Select(port => (int)port.Port));
+        Assert.Equal([8005], (await ReadContactAsync(rpc))!.Ports.Select(port => (int)port.Port));
     }
 
     /// <summary>As that of an RPC that has just started: it knows all votes, and has heard of some nodes.</summary>
@@ -155,7 +155,7 @@ public sealed class RpcStakeSourceTests
         }
 
         var problem = await Assert.ThrowsAsync<StakeException>(() => Source(gone).ReadAsync(TestContext.Current.CancellationToken));
-        Assert.StartsWith($"http://{gone}: getIdentity: ", problem.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"http://{gone}: getVoteAccounts: ", problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -312,6 +312,8 @@ public sealed class RpcStakeSourceTests
         table.Stakes.Single(stake => stake.Address.ToString() == address).Lamports;
 
     private RpcStakeSource Source(IPEndPoint address) => new(new StakeConfig { Rpc = new Uri($"http://{address}/key") }, time);
+
+    private Task<OwnContact?> ReadContactAsync(FakeRpc rpc) => Source(rpc.Address).ReadContactAsync(TestContext.Current.CancellationToken);
 
     private Task<StakeTable> ReadAsync(FakeRpc rpc) => Source(rpc.Address).ReadAsync(TestContext.Current.CancellationToken);
 }

@@ -133,7 +133,7 @@ public sealed class ExtensionBuilderTests : IDisposable
             .Order(StringComparer.Ordinal);
         var checksum = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData([.. sources.SelectMany(File.ReadAllBytes)]));
 
-        Assert.Equal(("0.7.1", "148a709b431c"), (FilterExtension.Version, checksum[..12]));
+        Assert.Equal(("0.8.0", "148a709b431c"), (FilterExtension.Version, checksum[..12]));
     }
 
     [Fact]

@@ -24,10 +24,10 @@ public sealed class FilterPlanTests
     [Fact]
     public void Learnt_roles_win_over_configured_ones_but_never_reach_a_protected_port()
     {
-        var table = StakeTable.Empty with { Own = ContactAt("192.0.2.9") };
+        var contact = ContactAt("192.0.2.9");
         IReadOnlyList<IPAddress> addresses = [IPAddress.Parse("192.0.2.9")];
-        var config = AgentConfig.Default with { Stake = new StakeConfig { Rpc = new Uri("http://127.0.0.1:8899") } };
-        var plan = FilterPlan.Create(config, table, addresses);
+        var config = AgentConfig.Default;
+        var plan = FilterPlan.Create(config, StakeTable.Empty, addresses, contact);
 
         Assert.Equal(PortRole.Tvu, plan.RoleOf(TransportProtocol.Udp, 8001));
         Assert.Equal(PortRole.Guarded, plan.RoleOf(TransportProtocol.Udp, 8002));
@@ -36,25 +36,15 @@ public sealed class FilterPlanTests
         Assert.Equal(50093, plan.ShredVersion);
         // It may change at any moment, by set-identity.
         Assert.True(PlannedPolicy.Create(plan, config).Identity.IsEmpty);
-        var unlearnt = FilterPlan.Create(config with { LearnPorts = false }, table, addresses);
+        var unlearnt = FilterPlan.Create(config with { LearnPorts = false }, StakeTable.Empty, addresses, contact);
         Assert.Equal(PortRole.Guarded, unlearnt.RoleOf(TransportProtocol.Udp, 8001));
-        // An RPC elsewhere could lie about this node alone.
-        var remote = FilterPlan.Create(config with { Stake = new StakeConfig { Rpc = new Uri("https://rpc.example") } }, table, addresses);
-        Assert.Equal((PortRole.Guarded, 0), (remote.RoleOf(TransportProtocol.Udp, 8001), (int)remote.ShredVersion));
     }
 
     /// <summary>A spare with the same identity: what runs here listens elsewhere.</summary>
     [Fact]
     public void Nothing_is_learnt_of_the_same_identity_at_another_address()
     {
-        var plan = FilterPlan.Create(
-            AgentConfig.Default,
-            StakeTable.Empty with
-            {
-                Own = ContactAt("192.0.2.8"),
-            },
-            [IPAddress.Parse("192.0.2.9")]
-        );
+        var plan = FilterPlan.Create(AgentConfig.Default, StakeTable.Empty, [IPAddress.Parse("192.0.2.9")], ContactAt("192.0.2.8"));
 
         Assert.Equal(PortRole.Guarded, plan.RoleOf(TransportProtocol.Udp, 8001));
         Assert.Equal(0, plan.ShredVersion);
@@ -154,11 +144,11 @@ public sealed class FilterPlanTests
         };
         var ours = TableOf(4) with { IsCurrent = true };
 
-        Assert.Equal((65_536, 131_072), RatesOf(new LimitsConfig(), ours, "192.0.2.0"));
-        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), ours with { IsCurrent = false }, "192.0.2.0"));
+        Assert.Equal((4_096, 16_000), RatesOf(new LimitsConfig(), ours, "192.0.2.0"));
+        Assert.Equal((4_096, 80_000), RatesOf(new LimitsConfig(), ours with { IsCurrent = false }, "192.0.2.0"));
         // Another cluster's, or none: everybody may be a stakeholder.
-        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), ours, "198.51.100.1"));
-        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), StakeTable.Empty, "192.0.2.0"));
+        Assert.Equal((4_096, 80_000), RatesOf(new LimitsConfig(), ours, "198.51.100.1"));
+        Assert.Equal((4_096, 80_000), RatesOf(new LimitsConfig(), StakeTable.Empty, "192.0.2.0"));
         Assert.Equal((10, 50), RatesOf(configured, StakeTable.Empty, "192.0.2.0"));
         Assert.Equal((10, 50), RatesOf(configured, ours, "192.0.2.0"));
     }
@@ -171,12 +161,12 @@ public sealed class FilterPlanTests
         var plan = FilterPlan.Create(AgentConfig.Default with { Mode = mode }, StakeTable.Empty, []);
 
         Assert.Equal(mode, plan.Mode);
-        Assert.True(ForUnknown(plan, PortRole.Gossip) is { TotalRate: 207_792, NewcomerRate: 2184, NewcomerBurst: 16_384 });
+        Assert.True(ForUnknown(plan, PortRole.Gossip) is { TotalRate: 80_000, NewcomerRate: 2184, NewcomerBurst: 16_384 });
         Assert.True(ForUnknown(plan, PortRole.Rpc) is { TotalRate: 3000, NewcomerBurst: 400 });
     }
 
     [Theory]
-    [InlineData(FilterMode.Guard, 50, 207_792)]
+    [InlineData(FilterMode.Guard, 50, 80_000)]
     [InlineData(FilterMode.Guard, 500_000, 500_000)]
     [InlineData(FilterMode.Enforce, 50, 50)]
     public void The_guard_suspends_limits_that_are_too_low_for_validators_while_their_stake_table_is_missing(
@@ -207,7 +197,7 @@ public sealed class FilterPlanTests
         var limits = new LimitsConfig { Overrides = [new(null, PeerGroup.Unknown, LimitScope.Total, null)] };
 
         Assert.Equal((null, null), RatesOf(limits, StakeTable.Empty, "192.0.2.0"));
-        Assert.Equal((65_536, null), RatesOf(limits, TableOf(4), "192.0.2.0"));
+        Assert.Equal((4_096, null), RatesOf(limits, TableOf(4), "192.0.2.0"));
     }
 
     [Fact]
@@ -218,12 +208,22 @@ public sealed class FilterPlanTests
         Assert.Equal([PortRole.Guarded], plan.Limits.Where(limit => limit.ProtectsQuietPorts).Select(limit => limit.Role).Distinct());
     }
 
+    [Fact]
+    public void The_validator_is_asked_on_the_RPC_port_whatever_the_stake_source_is()
+    {
+        var rpc = new PortConfig { Ports = new(TransportProtocol.Tcp, 7899, 7900), Role = PortRole.Rpc };
+        var config = AgentConfig.Default with { Ports = [rpc] };
+        var remote = config with { Stake = new StakeConfig { Rpc = new Uri("https://rpc.example") } };
+
+        Assert.All([config, remote], one => Assert.Equal("http://127.0.0.1:7899", one.Validator?.Source));
+        Assert.Null((config with { Mode = FilterMode.Off }).Validator);
+    }
+
     private static LimitStatus ForUnknown(FilterPlan plan, PortRole role) =>
         plan.Limits.Single(limit => limit.Role == role && limit.Group == PeerGroup.Unknown);
 
     private static OwnContact ContactAt(string address) =>
         new(
-            "me",
             50093,
             [
                 new LearntPort(IPAddress.Parse(address), TransportProtocol.Udp, 8001, PortRole.Tvu),
@@ -235,7 +235,7 @@ public sealed class FilterPlanTests
     {
         var limit = FilterPlan
             .Create(AgentConfig.Default with { Limits = limits }, stake, [IPAddress.Parse(own)])
-            .Limits.Single(limit => limit is { Role: PortRole.Tvu, Group: PeerGroup.Unknown });
+            .Limits.Single(limit => limit is { Role: PortRole.Gossip, Group: PeerGroup.Unknown });
         return (limit.SourceRate, limit.TotalRate);
     }
 

@@ -5,14 +5,15 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Xdp.Tests.Agent.Guarding;
 
-/// <summary>Runs the guard against a model of the filter's pools and of a node with a fixed capacity.</summary>
+/// <summary>Runs the guard against a model of pools that wait for packet loss, and of a node with a fixed capacity.</summary>
 public sealed class FloodGuardTests
 {
     private const int Limit = 200_000;
+    private const int MinRate = 40_000;
     private const int ReadingsPerSecond = 4;
 
-    private static readonly PoolId s_staked = new(PortRole.Gossip, PeerGroup.Staked);
-    private static readonly PoolId s_unknown = new(PortRole.Gossip, PeerGroup.Unknown);
+    private static readonly PoolId s_staked = new(PortRole.TpuQuic, PeerGroup.Staked);
+    private static readonly PoolId s_unknown = new(PortRole.TpuQuic, PeerGroup.Unknown);
 
     private readonly FakeTimeProvider _time = new();
     private readonly List<string> _log = [];
@@ -23,7 +24,7 @@ public sealed class FloodGuardTests
     private int? _limit = Limit;
     private int _capacity = int.MaxValue;
     private LossStatus _otherLoss = new();
-    private PortRole _losingRole = PortRole.Gossip;
+    private PortRole _losingRole = PortRole.TpuQuic;
     private Reason _rejectReason = Reason.ClassLimit;
     private Reason _passReason = Reason.Accepted;
     private double _acceptableShare = 1;
@@ -41,11 +42,11 @@ public sealed class FloodGuardTests
     [InlineData(FilterMode.Guard)]
     [InlineData(FilterMode.Enforce)]
     [InlineData(FilterMode.Observe)]
-    public void Lasting_loss_is_no_flood_while_each_pool_gets_less_than_half_of_its_limit(FilterMode mode)
+    public void Lasting_loss_is_no_flood_while_each_pool_gets_normal_traffic(FilterMode mode)
     {
         _mode = mode;
-        _sent[s_staked] = 99_000;
-        _sent[s_unknown] = 99_000;
+        _sent[s_staked] = 79_000;
+        _sent[s_unknown] = 79_000;
         _capacity = 10_000;
 
         Assert.All(Run(seconds: 60), Assert.Empty);
@@ -106,13 +107,13 @@ public sealed class FloodGuardTests
         var pool = s_staked with { Group = group };
         _sent[pool] = 5 * Limit;
         _otherLoss = new LossStatus { UdpReceiveErrors = 100 };
-        Assert.Equal(Flood.MinShare, Run(seconds: 60)[^1][pool]);
+        Assert.Equal((double)MinRate / Limit, Run(seconds: 60)[^1][pool]);
 
-        // The small pool rejects most of this.
-        _sent[pool] = 90_000;
+        // The small pool rejects a part of this at first.
+        _sent[pool] = 70_000;
 
-        Assert.Equal(1, Run(seconds: 1)[^1][pool]);
-        Assert.Empty(Run(seconds: 11)[^1]);
+        Assert.InRange(Read()[pool] * Limit, 70_000, Limit);
+        Assert.Empty(Run(seconds: 91)[^1]);
         Assert.True(_guard.Status is { Armed: false, Arms: 1, StandDowns: 1 });
     }
 
@@ -132,7 +133,7 @@ public sealed class FloodGuardTests
     [Fact]
     public void A_flood_that_has_already_caused_loss_is_cut_to_the_capacity_as_soon_as_it_is_detected()
     {
-        _sent[s_staked] = 30_000;
+        _sent[s_staked] = 20_000;
         _capacity = 125_000;
         Run(seconds: 10);
         _sent[s_staked] = 250_000;
@@ -140,6 +141,22 @@ public sealed class FloodGuardTests
         Assert.Empty(Read());
 
         Assert.InRange(Read()[s_staked] * Limit, 0.89 * _capacity, _capacity);
+    }
+
+    [Fact]
+    public void The_pool_stays_at_the_capacity_while_a_flood_pauses_for_a_minute()
+    {
+        _sent[s_staked] = 1_000_000;
+        _capacity = 125_000;
+        Run(seconds: 2);
+        _sent[s_staked] = 30_000;
+        Run(seconds: 60);
+        _overflowed = 0;
+
+        _sent[s_staked] = 1_000_000;
+        Run(seconds: 1);
+
+        Assert.InRange(_overflowed, 0, 0.01 * _capacity);
     }
 
     [Fact]
@@ -199,7 +216,7 @@ public sealed class FloodGuardTests
     [Theory]
     [InlineData(PortRole.None, Reason.IpHeader, true)]
     [InlineData(PortRole.Gossip, Reason.GossipTag, true)]
-    [InlineData(PortRole.Gossip, Reason.SourceLimit, false)]
+    [InlineData(PortRole.TpuQuic, Reason.ClassLimit, false)]
     public void Invalid_packets_of_peers_are_a_flood_once_the_node_loses_packets(PortRole role, Reason reason, bool isArmed)
     {
         _sent[s_staked with { Role = role }] = 20_000;
@@ -248,7 +265,7 @@ public sealed class FloodGuardTests
 
         Assert.Equal(
             [
-                "guard: armed: 120000 packets per second from staked senders to gossip ports, with 15000 packets missed by the NIC",
+                "guard: armed: 90000 packets per second from staked senders to tpu-quic ports, with 15000 packets missed by the NIC",
                 "guard: stood down: no table",
             ],
             _log
@@ -256,8 +273,8 @@ public sealed class FloodGuardTests
     }
 
     [Theory]
-    [InlineData(100_000, false)]
-    [InlineData(110_000, true)]
+    [InlineData(79_000, false)]
+    [InlineData(90_000, true)]
     public void Without_a_pool_the_rate_of_the_protocol_is_normal(int sent, bool isArmed)
     {
         _limit = null;
@@ -304,7 +321,7 @@ public sealed class FloodGuardTests
         _capacity = 100_000;
         Run(seconds: 10);
 
-        Assert.InRange(_reportedDrops / 10, 300_000 - _capacity, 300_000 - Flood.MinShare * Limit);
+        Assert.InRange(_reportedDrops / 10, 300_000 - _capacity, 300_000 - MinRate);
         Assert.Equal(new GuardStatus { Armed = false }, _guard.Status);
     }
 

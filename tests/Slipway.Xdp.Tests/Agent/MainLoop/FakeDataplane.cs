@@ -44,7 +44,7 @@ internal sealed class FakeDataplane : IDataplane
 
     public void Beat() => Beats++;
 
-    public void SetFloods(IReadOnlyDictionary<PoolId, double> shares) => Armed = shares.Count > 0;
+    public void SetFloods(IReadOnlyDictionary<PoolId, LimitStatus?> floods) => Armed = floods.Count > 0;
 
     public ulong? MissedPackets(int index) => Missed;
 

@@ -18,7 +18,7 @@ public sealed class StakeKeeperTests : IDisposable
     [Fact]
     public async Task The_last_good_table_outlives_the_agent_without_what_a_restart_may_change()
     {
-        source.Next = Table(4) with { IsCurrent = true, Own = new OwnContact("me", 50093, []) };
+        source.Next = Table(4) with { IsCurrent = true };
         await RefreshAsync(Keeper());
         time.Advance(TimeSpan.FromMinutes(3));
 
@@ -26,7 +26,7 @@ public sealed class StakeKeeperTests : IDisposable
 
         Assert.Equal(source.Next.Stakes, again.Table.Stakes);
         Assert.Equal((source.Next.TakenAt, source.Next.Source), (again.Table.TakenAt, again.Table.Source));
-        Assert.Equal((null, false), (again.Table.Own, again.Table.IsCurrent));
+        Assert.False(again.Table.IsCurrent);
         Assert.Equal(TimeSpan.FromMinutes(3), again.Age);
         Assert.Equal(["stake.json"], Directory.EnumerateFiles(folder).Select(Path.GetFileName));
     }
@@ -63,7 +63,7 @@ public sealed class StakeKeeperTests : IDisposable
     {
         var clock = new WrongClock(time);
         var keeper = new StakeKeeper(new StakeConfig(), source, Path.Combine(folder, "stake.json"), clock);
-        source.Next = Table(4) with { IsCurrent = true, Own = new OwnContact("me", 50093, []) };
+        source.Next = Table(4) with { IsCurrent = true };
         await RefreshAsync(keeper);
         source.Next = null;
         clock.Wrong = TimeSpan.FromDays(4000);
@@ -72,36 +72,36 @@ public sealed class StakeKeeperTests : IDisposable
         clock.Wrong = TimeSpan.FromDays(-4000);
         time.Advance(TimeSpan.FromSeconds(299));
         Assert.False(keeper.Expire());
-        Assert.NotNull(keeper.Table.Own);
+        Assert.True(keeper.Table.IsCurrent);
 
         time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(keeper.Expire());
         Assert.False(keeper.Expire());
-        Assert.Equal((null, false, 4), (keeper.Table.Own, keeper.Table.IsCurrent, keeper.Table.Staked));
+        Assert.Equal((false, 4), (keeper.Table.IsCurrent, keeper.Table.Staked));
     }
 
     [Fact]
-    public async Task A_validator_that_is_down_takes_what_it_taught_with_it_at_once()
+    public async Task The_table_of_a_validator_that_is_down_is_stale_at_once()
     {
         var keeper = Keeper();
-        source.Next = Table(4) with { IsCurrent = true, Own = new OwnContact("me", 50093, []) };
+        source.Next = Table(4) with { IsCurrent = true };
         await RefreshAsync(keeper);
         (source.Next, source.IsDown) = (null, true);
 
         Assert.True(await RefreshAsync(keeper));
-        Assert.Equal((null, false, 4, true), (keeper.Table.Own, keeper.Table.IsCurrent, keeper.Table.Staked, keeper.ValidatorIsDown));
+        Assert.Equal((false, 4, true), (keeper.Table.IsCurrent, keeper.Table.Staked, keeper.ValidatorIsDown));
     }
 
     [Fact]
-    public async Task Another_cluster_ends_at_once_what_was_learnt_of_ports()
+    public async Task An_answer_from_another_cluster_makes_the_table_stale_at_once()
     {
         var keeper = Keeper();
-        source.Next = Table(4) with { IsCurrent = true, Own = new OwnContact("me", 50093, []) };
+        source.Next = Table(4) with { IsCurrent = true };
         await RefreshAsync(keeper);
-        source.Next = Table(101, 200, 1) with { IsCurrent = true, Own = new OwnContact("me", 777, []) };
+        source.Next = Table(101, 200, 1) with { IsCurrent = true };
         await RefreshAsync(keeper);
 
-        Assert.Equal((null, false, 4), (keeper.Table.Own, keeper.Table.IsCurrent, keeper.Table.Staked));
+        Assert.Equal((false, 4), (keeper.Table.IsCurrent, keeper.Table.Staked));
     }
 
     /// <summary>

@@ -173,11 +173,6 @@ internal static class FilterCriteria
     /// </summary>
     private static IEnumerable<Proof> JudgePriorities(ClusterAnswers answers)
     {
-        if (answers.Desired.Spec.Xdp is { Mode: not FilterMode.Off, Stake: null })
-        {
-            return [Proof.From(null, Verdict.NotApplicable("xdp.stake is not set, so no stakes are known"))];
-        }
-
         var tried = answers.Nodes.ToLookup(node => node.Trial is not null && HasStakedSenders(node));
         return
         [
@@ -188,7 +183,12 @@ internal static class FilterCriteria
         Verdict CheckStatus(NodeSpec node, FilterStatus status)
         {
             var isAbsent = answers.Nodes.Any(seen => seen.Node == node.Name && seen.IsValidatorAbsent);
-            var hasFailingSource = status.Stake?.AgeSeconds is null && answers.Desired.Spec.Xdp.Stake?.Rpc?.IsLoopback != true;
+            if (answers.Desired.Spec.Xdp.Stake is null && status.Stake is null)
+            {
+                return Verdict.NotApplicable($"no stakes are known: {status.Summarize().StakeProblem}");
+            }
+
+            var hasFailingSource = status.Stake?.AgeSeconds is null && answers.Desired.Spec.Xdp.Stake is { Rpc: not { IsLoopback: true } };
             if (isAbsent && !hasFailingSource)
             {
                 return Verdict.Skipped("not measured: no validator runs on this node yet");

@@ -181,7 +181,7 @@ public static class EvidenceGatherer
     {
         var spec = run.Desired.Spec;
         var states = await InParallel.SelectAsync(
-            agents.Where(pair => spec.Xdp.Stake is not null && AgentConfigJson.IsWanted(spec, pair.Node)).ToList(),
+            agents.Where(pair => AgentConfigJson.IsWanted(spec, pair.Node)).ToList(),
             async (pair, token) =>
             {
                 var shell = new ClientShell(run.Kubernetes, set: null, _ => Task.FromResult(pair.Agent));

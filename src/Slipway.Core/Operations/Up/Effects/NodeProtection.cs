@@ -23,6 +23,9 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     [JsonInclude]
     internal FilterProtection? FilterProtection { get; private init; }
 
+    /// <summary>Like <see cref="Filter"/>, but also where the spec wants none.</summary>
+    internal string? RunningFilter { get; private init; }
+
     /// <summary>True if the spec wants a filter, and the node's image has none.</summary>
     internal bool IsFilterMissing => Filter is not null && FilterProtection?.State == FilterState.Missing;
 
@@ -43,6 +46,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
                     : null;
                 return new NodeProtection(node.Name, policies, wanted?.Mode)
                 {
+                    RunningFilter = filter?.Mode,
                     IsFilterUnwell = wanted is { IsUnwell: true },
                     FilterProtection = filter?.Protection.WithStep(spec, node),
                 };

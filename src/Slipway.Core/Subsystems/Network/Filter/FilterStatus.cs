@@ -100,13 +100,17 @@ public sealed record FilterStatus
         {
             Silence = now is { } time ? FilterJudge.Silence(WrittenAt, EverySeconds, time) : null,
             IsAttached = Guarded.Any(link => link.Attach != "none"),
+            AtTc = Guarded.FirstOrDefault(link => link.Attach == "tcx") is { } atTc
+                ? $"it runs at tc instead of XDP on {atTc.Name}, which needs more CPU ({atTc.Why})"
+                : null,
             Fault = HeartbeatStale ? "the filter lost contact with its agent" : UnparsedPacketDetector.Find(this),
             LimitsWithoutStake = LimitsWithoutStake,
             HasStakeSource = Stake is not null,
             IsInStakeTable = Stake is { AgeSeconds: not null, HasNode: true },
             StakeProblem = Stake switch
             {
-                null => "xdp.stake is not set",
+                null when !LimitsWithoutStake || FilterProtection.NeedsStakeKey(Version) => "xdp.stake is not set",
+                null => "no validator responds on the node",
                 { AgeSeconds: null } => "the stake source has not responded yet",
                 { HasNode: false } => "this node is not in the stake table",
                 _ => Stake.Stale,

@@ -85,7 +85,7 @@ internal static class FilterWarnings
 
         var start = mode == FilterMode.Guard ? "whenever the node is flooded (mode: guard)" : "(mode: enforce)";
         var condition = hasFilter ? "" : ", once the node has booted an image with the filter";
-        return $"begins to drop packets {start}{condition}{DescribePriority(spec, seen, needsStakeTable)}";
+        return $"begins to drop packets {start}{condition}{DescribePriority(spec, seen, nextVersion)}";
     }
 
     /// <summary>Returns why an old agent will have no usable stake table; null if it may have one.</summary>
@@ -101,14 +101,14 @@ internal static class FilterWarnings
             : null;
     }
 
-    private static string DescribePriority(ClusterSpec spec, NodeObservation seen, bool needsStakeTable)
+    private static string DescribePriority(ClusterSpec spec, NodeObservation seen, string? nextVersion)
     {
         const string Listed = "until a validator runs and the stake table lists its node";
         return (spec.Xdp.Stake, seen.FilterAgent) switch
         {
-            (null, _) => "; staked senders get no priority, because xdp.stake is not set",
+            (null, _) when FilterProtection.NeedsStakeKey(nextVersion) => "; staked senders get no priority, because xdp.stake is not set",
             (_, { StakeProblem: null }) => "",
-            _ when needsStakeTable => $", but not {Listed}",
+            _ when FilterProtection.NeedsStakeTable(nextVersion) => $", but not {Listed}",
             _ => $"; staked senders get no priority {Listed}",
         };
     }

@@ -3,9 +3,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Slipway.Testing.Kernel;
 
-namespace Slipway.Kernel.Tests.Machine;
+namespace Slipway.Testing.Kernel;
 
 /// <summary>A Solana RPC in a network of the test's. It tells of the cluster that it is given, or does something else instead.</summary>
 internal sealed class SolanaRpc : IDisposable

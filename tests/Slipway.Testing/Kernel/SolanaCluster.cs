@@ -1,4 +1,4 @@
-namespace Slipway.Kernel.Tests.Machine;
+namespace Slipway.Testing.Kernel;
 
 /// <summary>What an RPC says of a cluster: validators with stake, each at an address, and the test's own node among them.</summary>
 /// <param name="Prefix">The first three numbers of the others' addresses.</param>
@@ -17,6 +17,9 @@ internal sealed record SolanaCluster(string Prefix, int Validators = 40)
 
     /// <summary>How many of them gossip knows.</summary>
     public int Located { get; init; } = Validators;
+
+    /// <summary>The other nodes and their lamports; null for <see cref="Validators"/> equal ones at <see cref="Prefix"/>.</summary>
+    public IReadOnlyList<(string Address, ulong Lamports)>? Others { get; init; }
 
     /// <summary>UDP and TCP ports as Agave binds them, by the names that getClusterNodes has.</summary>
     public static IReadOnlyList<(string Name, int Port)> Ports { get; } =
@@ -41,14 +44,17 @@ internal sealed record SolanaCluster(string Prefix, int Validators = 40)
 
     private static string Key(int number) => $"Node{number:00000}".Replace('0', 'z').PadRight(43, '2');
 
+    private IEnumerable<(string Address, ulong Lamports)> ListOthers() =>
+        Others ?? Enumerable.Range(1, Validators).Select(number => ($"{Prefix}.{number}", (ulong)Stake));
+
     private IEnumerable<string> Votes() =>
-        Enumerable.Range(1, Validators).Select(number => $$"""{"nodePubkey":"{{Key(number)}}","activatedStake":{{Stake}}}""");
+        ListOthers().Select((node, index) => $$"""{"nodePubkey":"{{Key(index + 1)}}","activatedStake":{{node.Lamports}}}""");
 
     private IEnumerable<string> Nodes()
     {
-        for (var number = 1; number <= Located; number++)
+        foreach (var (index, node) in ListOthers().Take(Others?.Count ?? Located).Index())
         {
-            yield return $$"""{"pubkey":"{{Key(number)}}","gossip":"{{Prefix}}.{{number}}:8001","shredVersion":{{ShredVersion}}}""";
+            yield return $$"""{"pubkey":"{{Key(index + 1)}}","gossip":"{{node.Address}}:8001","shredVersion":{{ShredVersion}}}""";
         }
 
         if (OwnAddress is { } address)
