@@ -30,7 +30,10 @@ internal static class PlannedLimits
     )
     {
         var udp = ports.Where(port => port.Protocol == "udp").ToLookup(port => port.Role);
-        var roles = udp.Select(role => role.Key).ToList();
+
+        // A validator that has named its ports has no other role on this node: Agave 4.5 has no port for votes over UDP, and a relayer
+        // takes over the ports for transactions.
+        List<PortRole> roles = [.. udp.Select(role => role.Key), .. ports.Any(port => port.Learnt) ? LimitTable.LearntRoles : []];
         var table = Index(config.Overrides, roles);
         var defaults = Index([], roles);
         return [.. LimitTable.Roles.SelectMany(_ => LimitTable.Groups, Status)];

@@ -16,7 +16,7 @@ internal static class FloodLimits
     private const int MinBurst = 20;
 
     /// <param name="share">The factor for the pool's rate.</param>
-    /// <param name="hasFastSender">True if a sender has stayed far above its own limit. All senders then lose their margin.</param>
+    /// <param name="hasFastSender">True if a sender has stayed far above its own limit. All senders then lose their headroom.</param>
     public static LimitStatus Create(LimitStatus usual, double share, bool hasFastSender)
     {
         var total = Scale(usual.TotalRate, share);
@@ -24,7 +24,7 @@ internal static class FloodLimits
         var least = usual.LeastReserveRate is { } rate ? Math.Clamp(Scale(rate, share)!.Value, PeerReserves.Votes, rate) : (int?)null;
         var source =
             usual is { IsSourceSoft: true, SourceRate: { } soft } ? Math.Min(soft, OrdinarySender)
-            : hasFastSender ? Scale(usual.SourceRate, 1.0 / (LimitTable.Headroom * ProtocolRates.Peak))
+            : hasFastSender ? Scale(usual.SourceRate, 1.0 / LimitTable.Headroom)
             : usual.SourceRate;
         return usual with
         {

@@ -103,7 +103,10 @@ public static class LimitTable
     {
         var rates = roles.Select(role => ProtocolRates.ByRole[role].For(group, scope)).ToList();
         return scope != LimitScope.Total
-            ? rates.MaxBy(rate => rate.PerSecond)!
+            ? rates.MaxBy(rate => rate.PerSecond)! with
+            {
+                Burst = rates.Max(rate => rate.Burst),
+            }
             : new(
                 rates.Sum(rate => rate.PerSecond),
                 rates.Max(rate => rate.Burst),

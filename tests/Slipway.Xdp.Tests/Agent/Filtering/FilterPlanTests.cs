@@ -209,6 +209,16 @@ public sealed class FilterPlanTests
     }
 
     [Fact]
+    public void A_role_that_the_validator_does_not_name_leaves_no_room_on_the_other_ports()
+    {
+        var plan = FilterPlan.Create(AgentConfig.Default, StakeTable.Empty, [IPAddress.Parse("192.0.2.9")], ContactAt("192.0.2.9"));
+
+        var guarded = plan.Limits.Single(limit => limit is { Role: PortRole.Guarded, Group: PeerGroup.Staked });
+
+        Assert.Equal((12_000, 344_000), (guarded.SourceRate, guarded.TotalRate));
+    }
+
+    [Fact]
     public void The_validator_is_asked_on_the_RPC_port_whatever_the_stake_source_is()
     {
         var rpc = new PortConfig { Ports = new(TransportProtocol.Tcp, 7899, 7900), Role = PortRole.Rpc };

@@ -34,12 +34,12 @@ public sealed class FloodWithoutLossTests
     public FloodWithoutLossTests() => _guard = new(_ => { }, _time);
 
     [Theory]
-    [InlineData(PortRole.Tvu, PeerGroup.Unknown, 1, 95_000, 9_000)]
-    [InlineData(PortRole.Tvu, PeerGroup.Staked, 1, 55_000, 9_000)]
-    [InlineData(PortRole.Gossip, PeerGroup.Unknown, 1, 95_000, 1_024)]
-    [InlineData(PortRole.Gossip, PeerGroup.Staked, 1, 55_000, 8_312)]
-    [InlineData(PortRole.Vote, PeerGroup.Staked, 1, 55_000, 5_000)]
-    [InlineData(PortRole.Guarded, PeerGroup.Staked, 10, 22_000, 30_000)]
+    [InlineData(PortRole.Tvu, PeerGroup.Unknown, 1, 95_000, 18_000)]
+    [InlineData(PortRole.Tvu, PeerGroup.Staked, 1, 55_000, 18_000)]
+    [InlineData(PortRole.Gossip, PeerGroup.Unknown, 1, 95_000, 2_048)]
+    [InlineData(PortRole.Gossip, PeerGroup.Staked, 1, 55_000, 16_623)]
+    [InlineData(PortRole.Vote, PeerGroup.Staked, 1, 55_000, 10_000)]
+    [InlineData(PortRole.Guarded, PeerGroup.Staked, 10, 22_000, 60_000)]
     [InlineData(PortRole.Tvu, PeerGroup.Staked, 1_000, 220, 72_000)]
     public void A_flood_is_held_to_its_limit(PortRole role, PeerGroup group, int senders, int each, int passed)
     {
