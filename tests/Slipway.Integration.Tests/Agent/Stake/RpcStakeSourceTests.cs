@@ -46,9 +46,9 @@ public sealed class RpcStakeSourceTests
 
         await ReadAsync(rpc);
 
-        Assert.Equal(3, rpc.Requests.Count);
-        Assert.StartsWith($"POST /key HTTP/1.1\r\nHost: {rpc.Address}\r\n", rpc.Requests[1], StringComparison.Ordinal);
-        Assert.EndsWith("\r\n\r\n{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getVoteAccounts\"}", rpc.Requests[1], StringComparison.Ordinal);
+        Assert.Equal(2, rpc.Requests.Count);
+        Assert.StartsWith($"POST /key HTTP/1.1\r\nHost: {rpc.Address}\r\n", rpc.Requests[0], StringComparison.Ordinal);
+        Assert.EndsWith("\r\n\r\n{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getVoteAccounts\"}", rpc.Requests[0], StringComparison.Ordinal);
     }
 
     [Fact]
