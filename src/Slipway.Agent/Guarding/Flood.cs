@@ -99,7 +99,8 @@ internal sealed class Flood(string cause, TimeProvider time)
     /// </summary>
     private PoolTraffic ExcuseHeldSender(PoolTraffic traffic)
     {
-        var excused = Math.Min(traffic.OverSourceLimit, traffic.Limits?.SourceRate - Limits?.SourceRate ?? 0);
+        var withheldRate = (traffic.Limits?.SourceRate - Limits?.SourceRate) ?? 0;
+        var excused = Math.Min(traffic.OverSourceLimit, withheldRate);
         return traffic with
         {
             Accepted = traffic.Accepted + excused,
@@ -123,15 +124,16 @@ internal sealed class Flood(string cause, TimeProvider time)
         }
 
         var handledShare = traffic.Handled / limit;
-        if (!HasSeenLoss && !traffic.FollowsLoss)
-        {
-            // The first loss may be a single stall, which is no reason to shrink the pool.
-            return Math.Max(handledShare, Share);
-        }
 
+        // The first loss may be a single stall, which is no reason to shrink the pool.
+        return HasSeenLoss || traffic.FollowsLoss ? Cut(handledShare, traffic.LossRatio) : Math.Max(handledShare, Share);
+    }
+
+    private double Cut(double handledShare, double lossRatio)
+    {
         // Lower the limit below the rate that the node handles, so that its full queues can drain. Once that rate is known, a stall may
         // at most halve the limit.
-        var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
+        var cut = Math.Min(CutPerLoss * lossRatio, MaxCut);
         var share = _hasBeenCut ? Math.Min(Math.Max(handledShare, Share / 2) * (1 - cut), Share) : handledShare * (1 - cut);
         _hasBeenCut = true;
         return share;

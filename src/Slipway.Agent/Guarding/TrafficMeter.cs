@@ -65,7 +65,7 @@ internal sealed class TrafficMeter(TimeProvider time)
     public void Forget(PoolId pool) =>
         _readings.ForEach(reading => reading.Growth.RemoveAll(cell => cell.Role == pool.Role && cell.Group == pool.Group));
 
-    private static bool IsInvalid(CounterStatus cell) =>
+    public static bool IsInvalid(CounterStatus cell) =>
         cell.Reason.IsDrop() && cell.Reason is not (Reason.SourceLimit or Reason.ClassLimit);
 
     /// <summary>False for packets that pass without using a pool, such as those of established TCP connections.</summary>

@@ -14,6 +14,7 @@ internal sealed partial class AgentLoop
     private readonly LossMeter _losses = new(folders.Proc, dataplane.MissedPackets);
     private readonly ValidatorSockets _sockets = new(time);
     private TrafficObservation? _observation;
+    private bool _hasForgottenRoles;
 
     private bool IsGuarding => _plan?.Mode == FilterMode.Guard;
 
@@ -63,6 +64,10 @@ internal sealed partial class AgentLoop
 
         var drops = _guard.Update(_plan!.Mode, lost, socketDrops, counters, _plan.Limits);
         _observation?.AddFloodDrops(drops);
+
+        // A restarted client may use other ports. Their old roles would drop the gossip that it needs before it opens its RPC.
+        var dropsPayloads = drops.Any(cell => cell is { Packets: > 0, Reason: not Reason.Banned } && TrafficMeter.IsInvalid(cell));
+        _hasForgottenRoles |= dropsPayloads && _contact?.ForgetUnconfirmed() == true;
     }
 
     private List<FloodStatus> ListFloods() =>

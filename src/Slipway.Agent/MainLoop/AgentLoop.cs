@@ -44,9 +44,11 @@ internal sealed partial class AgentLoop(
     private IReadOnlyList<InterfaceStatus> _interfaces = [];
     private string? _loggedStakeError;
 
-    /// <summary>False for a node that has neither a configured stake source nor a validator. That is no problem to report.</summary>
-    private bool HasStakeSource =>
-        _watch.Config.Stake is not null || _stake is { Table.Staked: > 0 } or { LastError: not null, ValidatorIsDown: false };
+    /// <summary>
+    /// False for a node that has neither a configured stake source nor a validator whose RPC has answered lately. That is no problem to
+    /// report.
+    /// </summary>
+    private bool HasStakeSource => _watch.Config.Stake is not null || _contact?.Remembered is not null;
 
     /// <summary>Runs until the token is cancelled, and then leaves or detaches the filter as configured.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -84,7 +86,8 @@ internal sealed partial class AgentLoop(
 
         _problems.AddRange(_watch.Status.Findings);
         var changed = RefreshStake(cancellationToken) || reconfigured;
-        changed |= _contact?.Poll(cancellationToken) == true;
+        changed |= _contact?.Poll(cancellationToken) == true || _hasForgottenRoles;
+        _hasForgottenRoles = false;
         var updated = Plan(changed);
         // Attach before the remaining steps, because the node is unprotected from boot until this point.
         Try(() => _interfaces = _files.WithBandwidth(dataplane.Attach(_watch.Config.Interfaces, _problems.Add)));

@@ -23,6 +23,14 @@ internal sealed class ContactKeeper(Func<CancellationToken, Task<OwnContact?>> a
     /// <summary>Like <see cref="Current"/>, but keeps the ports for a while. A restart can change the shred version.</summary>
     public OwnContact? Remembered { get; private set; }
 
+    /// <summary>Forgets the ports unless the validator has confirmed them. Returns true if the contact info has changed.</summary>
+    public bool ForgetUnconfirmed()
+    {
+        var isUnconfirmed = Current is null && Remembered is not null;
+        Remembered = Current;
+        return isUnconfirmed;
+    }
+
     /// <summary>Starts or collects a question without blocking. Returns true if the contact info has changed.</summary>
     public bool Poll(CancellationToken cancellationToken)
     {

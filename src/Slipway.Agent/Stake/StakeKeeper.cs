@@ -57,9 +57,6 @@ internal sealed class StakeKeeper
     /// <summary>Why the last refresh failed, or null if it succeeded.</summary>
     public string? LastError { get; private set; }
 
-    /// <summary>True if the last refresh found that the local validator is not running.</summary>
-    public bool ValidatorIsDown { get; private set; }
-
     /// <summary>Why a valid table could not be written to the cache, or null.</summary>
     public string? CacheError { get; private set; }
 
@@ -100,7 +97,6 @@ internal sealed class StakeKeeper
         {
             var table = await _source.ReadAsync(cancellationToken);
             LastError = Consider(KeepAge(table));
-            ValidatorIsDown = false;
             if (LastError is null)
             {
                 Keep();
@@ -117,7 +113,6 @@ internal sealed class StakeKeeper
         {
             Failures++;
             LastError = problem.Message;
-            ValidatorIsDown = problem.ValidatorIsDown;
             return problem.ValidatorIsDown && Forget();
         }
         catch (Exception problem) when (!cancellationToken.IsCancellationRequested)
@@ -126,7 +121,6 @@ internal sealed class StakeKeeper
             Failures++;
             var message = RpcStakeSource.OneLine($"{problem.GetType().Name}: {problem.Message}");
             LastError = $"{_config.Source}: unexpected error in the agent: {message}";
-            ValidatorIsDown = false;
             return !ReferenceEquals(before, Table);
         }
     }

@@ -13,7 +13,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Composition;
 
-/// <content>A session without a spec, for read-only commands. Its desired state is derived from the running cluster.</content>
+/// <content>A session without a spec. Its desired state is derived from the running cluster.</content>
 public sealed partial record ClusterSession
 {
     /// <summary>Describes the cluster as 'import' does, and keeps the result in memory.</summary>

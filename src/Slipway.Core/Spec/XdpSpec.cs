@@ -11,7 +11,7 @@ public sealed record XdpSpec
     /// <summary>The required extension version on the nodes; null accepts the version in their installer.</summary>
     public ReleaseVersion? Version { get; init; }
 
-    /// <summary>The stake source. If null, no stakes are known and no sender has priority.</summary>
+    /// <summary>The stake source. If null, the agent asks the node's validator.</summary>
     public StakeSpec? Stake { get; init; }
 
     /// <summary>Networks that count as known senders although they are not in gossip, such as a feed of shreds.</summary>

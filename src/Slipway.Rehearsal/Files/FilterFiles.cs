@@ -154,7 +154,7 @@ internal static class FilterFiles
         (slot, owner) switch
         {
             ("off", _) => ("none", owner, "the configuration says off"),
-            ("tcx", _) => ("tcx", owner, "the configuration leaves the XDP slot to others"),
+            ("tcx", _) => ("tcx", owner, "the configuration says tcx"),
             ("follow", "") => ("tcx", owner, "the XDP slot is free, and is left for its later owner"),
             ("follow", _) => ("follow", owner, ""),
             (_, "") => ("driver-frags", "slipway", "a rehearsed NIC takes any program"),

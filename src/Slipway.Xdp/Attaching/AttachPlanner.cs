@@ -21,7 +21,7 @@ public static class AttachPlanner
         {
             SlotPolicy.Off => [],
             SlotPolicy.Follow => [Chain("the XDP slot is left free for an owner to follow")],
-            SlotPolicy.Tcx => [Chain("the configuration leaves the XDP slot to others")],
+            SlotPolicy.Tcx => [Chain("the configuration says tcx")],
             _ when owner.Kind is not (SlotOwnerKind.Nobody or SlotOwnerKind.Slipway) =>
             [
                 Chain($"the XDP slot belongs to {owner}, and there is one slot"),

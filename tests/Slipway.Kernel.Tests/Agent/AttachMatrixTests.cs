@@ -60,7 +60,7 @@ public sealed class AttachMatrixTests
             (slot, byLink) switch
             {
                 ("own", _) => "the XDP slot belongs to Cilium's cil_xdp_entry",
-                ("tcx", _) => "the configuration leaves the XDP slot to others",
+                ("tcx", _) => "the configuration says tcx",
                 (_, false) => "attached by netlink",
                 _ => "",
             },

@@ -147,6 +147,49 @@ public sealed class StakeSourceTests : IDisposable
         Assert.Empty(status.Problems);
     }
 
+    [Fact]
+    public void Mode_guard_keeps_the_roles_of_a_silent_validator_until_they_drop_packets()
+    {
+        _home.Configure(
+            $$"""
+            "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": {"rpc": "http://{{Local}}", "refreshSeconds": 1}
+            """
+        );
+        using var rpc = new SolanaRpc(_wire.Node, Local, s_cluster);
+        using var agent = _home.StartUntil(status => status.Stake is { ShredVersion: SolanaCluster.ShredVersion });
+        rpc.Instead = stream => SolanaRpc.Answer(stream, "");
+        _home.Until(status => status.Stake is { ShredVersion: 0 });
+        using var gossip = new UdpInbox(_wire, 8001, "10.77.0.200");
+
+        _home.UntilSeen(() => SendOtherPayloads(status => Dropped(status) > 0));
+        Assert.Equal(PortRole.Gossip, _home.Status()!.Counters.First(cell => cell.Verdict == Verdict.Drop).Role);
+        _home.UntilSeen(() => SendOtherPayloads(status => status.Counters.Any(cell => cell.Role == PortRole.Guarded)));
+
+        bool SendOtherPayloads(Func<AgentStatus, bool> holds)
+        {
+            gossip.Send(5000, bytes: 2);
+            return holds(_home.Status()!);
+        }
+    }
+
+    [Fact]
+    public void A_validator_whose_RPC_refuses_is_no_stake_source_unless_the_configuration_names_it()
+    {
+        _home.Configure($$""" "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": null """);
+        using var rpc = new SolanaRpc(_wire.Node, Local, s_cluster);
+        var refusals = 0;
+        rpc.Instead = stream =>
+        {
+            SolanaRpc.Answer(stream, """{"error": {"message": "Method not found"}}""");
+            Interlocked.Increment(ref refusals);
+        };
+        using var agent = _home.Start();
+        _home.UntilSeen(() => refusals >= 2);
+        var later = DateTimeOffset.UtcNow.AddSeconds(2);
+
+        Assert.True(_home.Until(status => status.WrittenAt > later) is { Stake: null, Problems: [] });
+    }
+
     public void Dispose()
     {
         _home.Dispose();

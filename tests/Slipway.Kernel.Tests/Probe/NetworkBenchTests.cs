@@ -38,6 +38,19 @@ public sealed class NetworkBenchTests
         running.ForEach(one => one.Dispose());
     }
 
+    [Theory]
+    [InlineData(12_000, false)]
+    [InlineData(50_000, true)]
+    public async Task The_sender_stays_within_the_limit_of_the_filter(int limit, bool isMeasured)
+    {
+        using var containers = new NamespacePods();
+        await using var rehearsed = await StartAsync(containers);
+
+        var rate = (await RunAsync(rehearsed, _ => { }, Token, limit)).Single(figure => figure.Id == "gossip-rate");
+
+        Assert.True(isMeasured ? rate.Value < 1.1 * limit : rate.Unknown?.Contains("as a flood", StringComparison.Ordinal), $"{rate}");
+    }
+
     [Fact]
     public async Task An_interrupted_run_removes_its_pods()
     {
@@ -76,12 +89,13 @@ public sealed class NetworkBenchTests
     private static async Task<IReadOnlyList<BenchFigure>> RunAsync(
         RehearsedCluster rehearsed,
         Action<string> tell,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        int? filterLimit = null
     )
     {
         var cluster = PatientConnector.Create().Connect(rehearsed.Access);
         var program = await File.ReadAllBytesAsync(Probes.File, Token);
-        var bench = new NetworkBench(cluster, new PolicySpec(), TimeProvider.System, tell);
+        var bench = new NetworkBench(cluster, new PolicySpec(), TimeProvider.System, tell) { FilterLimit = filterLimit };
         return NetworkFigures.Create(await bench.RunAsync("worker-1", "worker-2", program, cancellationToken));
     }
 }

@@ -43,7 +43,7 @@ internal sealed class VerifyCommand : SlipwayCommand
     {
         Description =
             "also load-test the XDP filter on this node: a pod sends up to 100,000 packets/s to exceed the rate limits for unknown "
-            + "senders. In mode guard, the filter then enforces these rate limits for about 15 s",
+            + "senders. In mode guard, the filter then enforces these rate limits for about 95 s",
         HelpName = "node",
     };
 

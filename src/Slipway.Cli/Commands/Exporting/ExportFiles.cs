@@ -186,7 +186,7 @@ internal sealed class ExportFiles
             return;
         }
 
-        var sources = ExtensionSources.Read(context, _cluster.Spec, [], AppContext.BaseDirectory, isPrinted: true);
+        var sources = ExtensionSources.Read(context, _cluster.Spec, [], AppContext.BaseDirectory, isPrinted: false);
         foreach (var same in nodes.GroupBy(node => InstallerTag.For(node.Image, sources.Filter.Version)))
         {
             var request = new InstallerRequest

@@ -6,12 +6,14 @@ using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Importing;
 using Slipway.Core.Installers;
+using Slipway.Core.Layouts;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Preparing;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
+using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -76,15 +78,16 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
                 access.Path,
                 $"{refusal}",
                 "a stock or Image Factory installer, to which Slipway can add the XDP filter",
-                "run 'slipway import --filter guard', and then 'slipway extension installer', which builds a replacement"
+                $"run 'slipway import --filter guard', and then '{InstallerTag.PushCommand}', which builds a replacement"
             );
         }
 
         var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, observed));
         string[] enforced = cluster.DefersOwnPolicies ? [cluster.DescribeForeignPolicies()] : [];
+        var atTc = imported.Draft is { } draft ? DraftProfiles.ListTcReasons(draft) : [];
         return new(desired, [.. nodes], new(access, cluster))
         {
-            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. enforced, .. DescribeMissingPolicies(desired)],
+            Notes = [.. imported.LeftOut, .. atTc, .. DescribeOutage(desired, cluster), .. enforced, .. DescribeMissingPolicies(desired)],
         };
     }
 
@@ -127,7 +130,13 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             BaseConfigs = bases
                 .Where(pair => pair.Value is not null)
                 .ToDictionary(pair => pair.Key, pair => files.Resolve(pair.Value!.Name)),
-            Notes = [ForBlankMachines, .. secret.Select(DescribeLeftOut).Distinct(), .. DescribeValidators(desired.Spec)],
+            Notes =
+            [
+                ForBlankMachines,
+                .. secret.Select(DescribeLeftOut).Distinct(),
+                .. DescribeValidators(desired.Spec),
+                .. DescribeAssumedFilters(desired.Spec, nodes),
+            ],
         };
     }
 
@@ -199,6 +208,12 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
 
     private static IEnumerable<string> DescribeValidators(ClusterSpec spec) =>
         spec.Validators.Select(validator => $"the pods of the validator {validator.Name} are not exported; only its nodes are prepared");
+
+    private static IEnumerable<string> DescribeAssumedFilters(ClusterSpec spec, List<ExportedNode> nodes) =>
+        nodes
+            .Where(node => MissingExtensions.IsFilterAssumed(spec, node.Image))
+            .Select(node => $"{node.Image.Name} is not known to contain the XDP filter; '{InstallerTag.PushCommand}' builds one that does")
+            .Distinct();
 
     private static IEnumerable<string> DescribeMissingPolicies(DesiredState desired) =>
         desired.Policies.Count > 0

@@ -7,6 +7,8 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.Core.Filter;
+using Slipway.Core.Layouts;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes.Effects;
@@ -47,7 +49,10 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
         var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         var seen = new ClusterObservation { Nodes = await cluster.NodesAsync(cancellationToken) };
 
-        var bench = new NetworkBench(cluster, session.Spec.Policies, session.Time, step => context.Output.Note($"[grey]{step} ...[/]"));
+        var bench = new NetworkBench(cluster, session.Spec.Policies, session.Time, step => context.Output.Note($"[grey]{step} ...[/]"))
+        {
+            FilterLimit = await ReadFilterLimitAsync(session, to, cancellationToken),
+        };
         var measured = await bench.RunAsync(Registered(seen, from), Registered(seen, to), program, cancellationToken);
 
         var history = new BenchHistory(session.Folder);
@@ -66,6 +71,18 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
         return report.Figures.Any(figure => figure.Met == false) ? ExitCodes.Preflight
             : report.Figures.Any(figure => figure.Value is null) ? ExitCodes.Unreachable
             : ExitCodes.Ok;
+    }
+
+    private static async Task<int?> ReadFilterLimitAsync(ClusterSession session, NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (session.Spec.Xdp.Mode is FilterMode.Observe || !AgentConfigJson.IsWanted(session.Spec, node))
+        {
+            return null;
+        }
+
+        var files = await session.Fleet.Node(node).ReadFilesAsync([PortLimits.File], cancellationToken);
+        var limits = PortLimits.Read(files[PortLimits.File].Text ?? "")?.Limits;
+        return limits?.FirstOrDefault(limit => limit is { Role: "Guarded", Group: "Known" })?.SourceRate;
     }
 
     private static NodeSpec? Find(CommandContext context, ClusterSession session, Option<string?> option) =>

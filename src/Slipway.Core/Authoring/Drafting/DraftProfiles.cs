@@ -122,4 +122,12 @@ internal static class DraftProfiles
             300
         );
     }
+
+    /// <summary>Says why the draft's XDP filters run at tc. A spec of 'init' has that in comments, which an import does not copy.</summary>
+    public static IEnumerable<string> ListTcReasons(SpecDraft draft) =>
+        Propose(draft.Nodes)
+            .Where(pair => pair.Key.Client is not null && draft.Filter != FilterMode.Off)
+            .Select(pair => pair.Value.Proposal.TcReason)
+            .OfType<string>()
+            .Distinct();
 }

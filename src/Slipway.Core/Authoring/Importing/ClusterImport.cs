@@ -36,7 +36,7 @@ public static class ClusterImport
         }
 
         var draft = new ImportDraft(cluster, chosen);
-        foreach (var reason in draft.ListTcReasons())
+        foreach (var reason in chosen.Client is null ? [] : DraftProfiles.ListTcReasons(draft.Draft))
         {
             output.Note(reason);
         }

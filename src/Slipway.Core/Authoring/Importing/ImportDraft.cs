@@ -26,17 +26,6 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
 
     public YamlNode Root => field ??= YamlText.Load("draft", SpecWriter.Write(Draft), new List<Diagnostic>())[0];
 
-    /// <summary>Says why a new XDP filter runs at tc. The draft has that in comments, which the import does not copy.</summary>
-    public IEnumerable<string> ListTcReasons() =>
-        choices.Client is null || Draft.Filter == FilterMode.Off
-            ? []
-            : DraftProfiles
-                .Propose(Draft.Nodes)
-                .Where(pair => pair.Key.Client is not null)
-                .Select(pair => pair.Value.Proposal.TcReason)
-                .OfType<string>()
-                .Distinct();
-
     /// <summary>
     /// Adds the settings from the 'import' options to the spec of the running cluster. Call this after generating the config patches, or
     /// the patches would undo these settings.

@@ -48,7 +48,7 @@ public sealed record NodeAnswers
     /// <summary>Two status samples from the XDP filter's agent, a few seconds apart; the second may be missing.</summary>
     public Answer<IReadOnlyList<FilterStatus>> Filter { get; init; } = Answer.NotAsked<IReadOnlyList<FilterStatus>>();
 
-    /// <summary>True if no validator was seen to run on the node. Checked only where the filter has a stake source.</summary>
+    /// <summary>True if no validator was seen to run on the node. Checked only where the spec wants the filter.</summary>
     internal bool IsValidatorAbsent { get; init; }
 
     /// <summary>The result of --provoke-guard; null if it was not requested for this node.</summary>

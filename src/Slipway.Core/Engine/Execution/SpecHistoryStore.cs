@@ -27,8 +27,9 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
         try
         {
             var history = await ReadAsync(cancellationToken);
-            var notice = history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location);
-            return notice is null ? plan : plan with { SpecNotice = notice, Warnings = [notice, .. plan.Warnings] };
+            string?[] notices = [history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location), history.DescribeUndoneSwitch(plan)];
+            var notice = string.Join(". Also, ", notices.OfType<string>());
+            return notice.Length == 0 ? plan : plan with { SpecNotice = notice, Warnings = [notice, .. plan.Warnings] };
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -52,7 +53,8 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
             var revision = new SpecRevision(SpecChecksum.ForAll(desired), DaemonRecords.User, time.GetUtcNow(), [folder.Location]);
             var before = await ReadAsync(cancellationToken);
             var becomesCurrent = changesCluster && (appliesAll || !before.IsSuperseded(revision.Checksum));
-            var text = Write(before.With(revision, becomesCurrent));
+            var after = before.With(revision, becomesCurrent);
+            var text = Write(appliesAll ? after with { FilterSwitch = null } : after);
             if (text != Write(before))
             {
                 await kubernetes.ApplyAsync(CreateConfigMap(text), cancellationToken);
@@ -64,6 +66,13 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
         {
             // The run tries again before its next change, and at its end.
         }
+    }
+
+    /// <exception cref="SlipwayException">Kubernetes does not respond.</exception>
+    public async Task RecordFilterSwitchAsync(string mode, CancellationToken cancellationToken)
+    {
+        var history = await ReadAsync(cancellationToken) with { FilterSwitch = new(mode, DaemonRecords.User, time.GetUtcNow()) };
+        await kubernetes.ApplyAsync(CreateConfigMap(Write(history)), cancellationToken);
     }
 
     private static string Write(SpecHistory history) => JsonSerializer.Serialize(history, SpecHistoryJson.Default.SpecHistory);
@@ -98,6 +107,7 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     WriteIndented = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true
 )]

@@ -142,7 +142,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         return AtTc is null ? state : $"{state}; {AtTc}";
     }
 
-    public static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
+    private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
         NodeImage.AcceptsArchive(spec.TalosOf(node)) ? InstallerTag.Command : InstallerTag.PushCommand;
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Slipway.Core.Filter;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Observing;
@@ -11,6 +12,9 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
 
     public static SpecHistory Empty { get; } = new([]);
 
+    /// <summary>The last use of the XDP filter's emergency switch. It applies no spec, and works with an outdated one or none.</summary>
+    public FilterSwitchRecord? FilterSwitch { get; init; }
+
     /// <summary>Records that a run has applied a spec, or has found it applied.</summary>
     /// <param name="revision">The applied revision. Its list of checkouts must contain this run's state directory.</param>
     /// <param name="changesCluster">False for a run without changes, which does not show that its spec is newer than the last one.</param>
@@ -19,10 +23,15 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
         if (Revisions is [.., var last] && last.Checksum == revision.Checksum)
         {
             var checkouts = last.Checkouts.Union(revision.Checkouts).TakeLast(MaxCheckouts);
-            return new([.. Revisions.SkipLast(1), last with { Checkouts = [.. checkouts] }]);
+            return this with { Revisions = [.. Revisions.SkipLast(1), last with { Checkouts = [.. checkouts] }] };
         }
 
-        return changesCluster || Revisions.Count == 0 ? new([.. Revisions.TakeLast(MaxRevisions - 1), revision]) : this;
+        return changesCluster || Revisions.Count == 0
+            ? this with
+            {
+                Revisions = [.. Revisions.TakeLast(MaxRevisions - 1), revision],
+            }
+            : this;
     }
 
     /// <summary>True if the spec was applied and later replaced by another spec.</summary>
@@ -41,7 +50,7 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
         }
 
         const string Advice = "get the current spec before you change the cluster, unless you mean to undo those changes";
-        var applied = FormattableString.Invariant($"by {Excerpt.Clean(last.By, 100)} at {last.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+        var applied = DescribeAuthor(last.By, last.Time);
         var checksums = Revisions.Select(revision => revision.Checksum).ToList();
         if (checksums.IndexOf(checksum) > checksums.IndexOf(last.Checksum))
         {
@@ -57,8 +66,22 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
             ? null
             : $"another spec was applied {applied}, and this checkout has not run it; if your spec lacks its changes, {Advice}";
     }
+
+    /// <summary>Returns a notice if the plan undoes the <see cref="FilterSwitch"/>; otherwise null.</summary>
+    public string? DescribeUndoneSwitch(Plan plan) =>
+        FilterSwitch is { } last
+        && plan.Actions.SelectMany(action => action.Changes).Any(change => FilterSettings.EndsMode(change, last.Mode))
+            ? $"the XDP filter was switched to mode {last.Mode} {DescribeAuthor(last.By, last.Time)}; write 'mode: {last.Mode}' under "
+                + "'xdp' in your spec, unless you mean to undo that"
+            : null;
+
+    private static string DescribeAuthor(string by, DateTimeOffset time) =>
+        FormattableString.Invariant($"by {Excerpt.Clean(by, 100)} at {time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
 }
 
 /// <param name="By">Who first applied the spec, as user@machine.</param>
 /// <param name="Checkouts">The state directories from which it was run, each with the name of its machine.</param>
 internal sealed record SpecRevision(string Checksum, string By, DateTimeOffset Time, IReadOnlyList<string> Checkouts);
+
+/// <param name="By">Who switched, as user@machine.</param>
+internal sealed record FilterSwitchRecord(string Mode, string By, DateTimeOffset Time);

@@ -15,6 +15,7 @@ public sealed class OptionalJournal : IJournal, IDisposable
         {
             // The journal stores previous machine configs, which contain secret keys.
             FolderOwner.ThrowIfNotPrivate(folder.Path);
+            RunLock.PrepareFolder(folder);
             return FileJournal.Start(folder, time);
         });
         Folder = _journal?.Folder ?? folder.Path;

@@ -26,7 +26,7 @@ public sealed class FilterProtectionTests
     [Theory]
     [InlineData("off", "null", Current, "off: it was switched off")]
     [InlineData("observe", Listed, Current, "observing: mode observe drops nothing")]
-    [InlineData("guard", "null", Current, "protecting, without priority for stake (no validator responds on the node)")]
+    [InlineData("guard", "null", Current, "protecting, without priority for stake (no validator on the node reports stakes)")]
     [InlineData("guard", "null", Current + """, "version": "0.7.0" """, "protecting, without priority for stake (xdp.stake is not set)")]
     [InlineData(
         "guard",

@@ -73,6 +73,45 @@ public sealed class FloodWithoutLossTests
     }
 
     [Fact]
+    public void A_fast_sender_stays_held_while_its_flood_pauses()
+    {
+        var pool = new PoolId(PortRole.Tvu, PeerGroup.Staked);
+        Send(pool, senders: 1, each: 95_000, seconds: 2);
+
+        Send(pool, senders: 1, each: 100, seconds: 60);
+
+        Assert.True(_guard.Limits[pool] is { SourceRate: 18_000, SourceBurst: 1_125 });
+    }
+
+    [Theory]
+    [InlineData(41_000, false)]
+    [InlineData(42_000, true)]
+    public void A_sender_is_a_flood_only_far_above_its_limit(int each, bool isFlood)
+    {
+        Send(new(PortRole.Tvu, PeerGroup.Staked), senders: 1, each, seconds: 5);
+
+        Assert.Equal(isFlood, _guard.Status.Armed);
+    }
+
+    [Theory]
+    [InlineData(77, false)]
+    [InlineData(78, true)]
+    public void Many_senders_are_a_flood_only_far_above_their_pool(int each, bool isFlood)
+    {
+        Send(new(PortRole.Tvu, PeerGroup.Staked), senders: 1_000, each, seconds: 5);
+
+        Assert.Equal(isFlood, _guard.Status.Armed);
+    }
+
+    [Fact]
+    public void A_soft_limit_shrinks_to_that_of_an_ordinary_sender_in_a_flood()
+    {
+        var usual = s_limits.Single(limit => limit is { Role: PortRole.TpuQuic, Group: PeerGroup.Unknown });
+
+        Assert.Equal(2_048, FloodLimits.Create(usual, share: 1, hasFastSender: false).SourceRate);
+    }
+
+    [Fact]
     public void Everything_that_bypasses_a_pool_shrinks_with_it()
     {
         var usual = s_limits.Single(limit => limit is { Role: PortRole.Guarded, Group: PeerGroup.Staked });

@@ -89,7 +89,7 @@ public sealed class StakeKeeperTests : IDisposable
         (source.Next, source.IsDown) = (null, true);
 
         Assert.True(await RefreshAsync(keeper));
-        Assert.Equal((false, 4, true), (keeper.Table.IsCurrent, keeper.Table.Staked, keeper.ValidatorIsDown));
+        Assert.Equal((false, 4), (keeper.Table.IsCurrent, keeper.Table.Staked));
     }
 
     [Fact]

@@ -24,6 +24,9 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
     private static readonly TimeSpan s_latency = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_serving = TimeSpan.FromSeconds(60);
 
+    /// <summary>The packets per second from one node above which the receiver's XDP filter drops packets; null if it drops none.</summary>
+    internal int? FilterLimit { get; init; }
+
     /// <param name="from">The Kubernetes name of the sending node. If it equals the receiving node, the measured path has no NIC.</param>
     /// <exception cref="SlipwayException">The pods could not be placed.</exception>
     public async Task<NetworkMeasurements> RunAsync(
@@ -104,13 +107,23 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
     /// <summary>Measures UDP traffic to the highest gossip port that no validator uses.</summary>
     private async Task<GossipMeasurements> MeasureGossipAsync(ProbePods probes, IPAddress node, CancellationToken cancellationToken)
     {
+        if (FilterLimit < NetworkFigures.GossipRate)
+        {
+            return GossipMeasurements.Missing(
+                Measurement.Missing(
+                    $"the XDP filter counts more than {FilterLimit:N0} packets/s from one node as a flood: choose a node without a "
+                        + "validator by --to, or run 'slipway xdp mode observe' first"
+                )
+            );
+        }
+
         for (var port = policies.Gossip.Last; port >= policies.Gossip.First; port--)
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var serving = TryAsync(probes, "validator", ProbeCommand.Serve(port, s_serving), stop.Token);
             try
             {
-                var flooding = TryAsync(probes, "peer", Rate(node, port, 0), stop.Token);
+                var flooding = TryAsync(probes, "peer", Rate(node, port, FilterLimit ?? 0), stop.Token);
                 if (await Task.WhenAny(serving, flooding) == flooding)
                 {
                     var flood = await flooding;

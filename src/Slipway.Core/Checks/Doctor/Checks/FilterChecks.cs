@@ -159,7 +159,7 @@ internal static class FilterChecks
         return PassIf(protection.DropsFloods, "protecting", $"{protection}", fix, "protection", Outcome.Warning);
     }
 
-    /// <summary>Checks that a configured stake source gives the agent a usable table.</summary>
+    /// <summary>Checks that the stake source gives the agent a usable table.</summary>
     private static Verdict JudgeStake(NodeSubject subject, FilterAgentObservation agent)
     {
         const string expected = "this node is in the stake table";

@@ -115,7 +115,6 @@ public sealed class ObserveSwitch
         var date = run.Clock.Time.GetUtcNow();
         var started = run.Clock.Now;
         IReadOnlyDictionary<string, string> problems;
-        SpecEdit? written = null;
         try
         {
             problems = await _change.SendAsync(run, cancellationToken);
@@ -125,13 +124,13 @@ public sealed class ObserveSwitch
             // Write the spec even if the wait for an agent is interrupted. Otherwise the next run would restore the old mode.
             if (MayHaveFilters)
             {
-                written = WriteSpec();
+                WriteSpec();
             }
         }
 
-        if (written is not null)
+        if (_change.Plan.Actions.Count > 0)
         {
-            await RecordAsync(run, written, cancellationToken);
+            await RecordAsync(run, cancellationToken);
         }
 
         var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
@@ -144,22 +143,17 @@ public sealed class ObserveSwitch
         );
     }
 
-    /// <returns>Null if no spec was written.</returns>
-    private SpecEdit? WriteSpec()
+    private void WriteSpec()
     {
         if (_source is null)
         {
-            _runner.Warn(
-                $"your own config patches still have the old mode; set \"mode\": \"{ModeName}\" there before you apply them again"
-            );
-            return null;
+            _runner.Warn($"your spec or config patches still have the old mode; applying them again ends mode {ModeName}");
+            return;
         }
 
         try
         {
-            var edit = FilterModeOperation.Edit(_source, _mode);
-            edit.Write();
-            return edit;
+            FilterModeOperation.Edit(_source, _mode).Write();
         }
         catch (Exception error) when (error is SlipwayException or BadInputException)
         {
@@ -167,25 +161,21 @@ public sealed class ObserveSwitch
                 $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: {ModeName}' there: "
                     + error.Message
             );
-            return null;
         }
     }
 
-    /// <summary>Records the edited spec in the cluster, so that an operator whose checkout has the old mode gets a warning.</summary>
-    private async Task RecordAsync(RunContext run, SpecEdit edit, CancellationToken cancellationToken)
+    /// <summary>Records the switch in the cluster, so that an operator whose spec has the old mode gets a warning.</summary>
+    private async Task RecordAsync(RunContext run, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(s_recordTimeout, run.Ports.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var edited = run.For(await _source!.Build(_source.Read(edit.After)));
-            await SpecHistoryStore.For(edited).RecordAsync(changesCluster: true, appliesAll: false, linked.Token);
+            await SpecHistoryStore.For(run).RecordFilterSwitchAsync(ModeName, linked.Token);
         }
-        catch (Exception error)
-            when (error is SlipwayException or BadInputException or OperationCanceledException or IOException or UnauthorizedAccessException
-            )
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            // The switch has worked. It must not depend on Kubernetes, or on a spec without errors.
+            _runner.Warn("could not record this switch in Kubernetes; tell the other operators, because their 'slipway up' would undo it");
         }
     }
 }

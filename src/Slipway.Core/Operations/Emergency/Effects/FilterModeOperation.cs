@@ -45,6 +45,7 @@ public static class FilterModeOperation
             await FilterModePhase.For(readOnly, nodes).ObserveAsync(cancellationToken);
             var observed = readOnly.Facts.Snapshot();
             ThrowIfIgnored(source.File, spec, mode, nodes, observed);
+            ThrowIfPatched(source.File, readOnly.Desired, mode, nodes);
             var seen = nodes.ConvertAll(node => observed.Nodes[node.Name]);
             var withoutFilter =
                 mode == FilterMode.Off ? [] : seen.FindAll(one => (one.IsBlank || one.Config is not null) && !one.HasFilterExtension);
@@ -120,6 +121,22 @@ public static class FilterModeOperation
                     + $"{string.Join(", ", outdated.Select(node => node.Name))}: an extension before 0.7.0 only observes without one",
                 $"the extension {FilterExtension.Name} 0.7.0 or later, or xdp.stake with 'rpc' or 'file'",
                 $"to upgrade the filter, {FilterProtection.SuggestUpgrade(spec, outdated[0])}; or set xdp.stake. Then repeat this command"
+            );
+        }
+    }
+
+    /// <summary>Refuses a mode that a config patch overrides. An import keeps unusual filter settings in such a patch.</summary>
+    private static void ThrowIfPatched(string file, DesiredState desired, FilterMode mode, List<NodeSpec> nodes)
+    {
+        var patched = nodes.FindAll(node => FilterSettings.ReadMode(desired.Configs[node.Name]) is { } rendered && rendered != mode);
+        if (patched.Count > 0)
+        {
+            var line = $"\"mode\": \"{mode.ToString().ToLowerInvariant()}\"";
+            throw OperationInput.Invalid(
+                file,
+                $"a config patch sets another mode for the XDP filter of {ShortList.Names([.. patched.Select(node => node.Name)], 3)}",
+                line,
+                $"write {line} in the patch that contains {FilterExtension.ConfigFile}, and repeat this command"
             );
         }
     }

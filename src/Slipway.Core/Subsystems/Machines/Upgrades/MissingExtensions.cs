@@ -1,5 +1,6 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
+using Slipway.Core.Layouts;
 using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Upgrades;
@@ -13,16 +14,24 @@ internal static class MissingExtensions
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         desired.NodesInScope.Select(node => Find(desired.Spec, node, observed)).OfType<ChangeRefusal>();
 
+    /// <summary>True if the node needs the XDP filter from the operator's own installer, and the spec does not say that it is there.</summary>
+    public static bool IsFilterAssumed(ClusterSpec spec, NodeImage image) =>
+        image is { IsBuiltHere: false, SchematicId: null }
+        && image.Extensions.Contains(FilterExtension.Name)
+        && spec.Xdp.Version is null
+        && !image.ListedExtensions.Any(FilterExtension.Is);
+
     private static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
         var image = NodeImage.Select(spec, node);
         var record = observed.Local.Upgraded.GetValueOrDefault(node.Name);
 
-        // A wiped machine boots the system on its disk, and has not run the installer yet.
+        // A wiped machine boots the system on its disk, and has not run the installer yet. A first run must go on to install Cilium.
         if (
             observed.Nodes.GetValueOrDefault(node.Name) is not { Config: { } config, Boot: { Installing: false } boot } seen
             || image is { IsBuiltHere: true } or { SchematicId: not null }
             || record?.Image == UpgradeRecord.BeforeWipe
+            || observed.Local.IsDayZero
         )
         {
             return null;
@@ -30,20 +39,19 @@ internal static class MissingExtensions
 
         var missing = image.Extensions.Except(boot.Extensions.Select(extension => extension.Name)).ToList();
         var runsImage = record is null && image.Archive is null && seen.Talos == image.Talos && InstallImages.In(config) == image.Reference;
-        var build = $"run '{FilterProtection.FormatBuildCommand(spec, node)}', which builds an installer with the XDP filter";
+        var build = $"run '{InstallerTag.PushCommand}', which builds an installer with the XDP filter";
         if (runsImage && missing.Count > 0)
         {
             return new(
                 [node.Name],
                 $"the node already runs {image.Name}, which lacks {string.Join(", ", missing)}",
-                "an installer with these extensions",
+                $"an installer with {string.Join(", ", missing)}",
                 image.Name,
-                missing.Contains(FilterExtension.Name) ? build : "build an installer with them under another name, and name it in the spec"
+                missing.Contains(FilterExtension.Name) ? build : "build such an installer under another name, and name it in the spec"
             );
         }
 
-        var isDeclared = spec.Xdp.Version is not null || image.ListedExtensions.Any(FilterExtension.Is);
-        return missing.Contains(FilterExtension.Name) && !isDeclared && !observed.Local.IsDayZero
+        return missing.Contains(FilterExtension.Name) && IsFilterAssumed(spec, image)
             ? new(
                 [node.Name],
                 $"Slipway did not build {image.Name}, and the spec does not say that it contains the XDP filter",

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Filter;
@@ -45,7 +46,7 @@ public sealed record FilterStatus
     /// <summary>The packet counters since the filter was loaded.</summary>
     public IReadOnlyList<FilterCounter>? Counters { get; init; }
 
-    /// <summary>Null if no stake source is configured.</summary>
+    /// <summary>Null if the node has neither a configured stake source nor a validator that responds.</summary>
     public FilterStake? Stake { get; init; }
 
     /// <summary>False for agents before 0.7.0, which drop a flood only with a fresh stake table that lists the node.</summary>
@@ -101,7 +102,7 @@ public sealed record FilterStatus
             Silence = now is { } time ? FilterJudge.Silence(WrittenAt, EverySeconds, time) : null,
             IsAttached = Guarded.Any(link => link.Attach != "none"),
             AtTc = Guarded.FirstOrDefault(link => link.Attach == "tcx") is { } atTc
-                ? $"it runs at tc instead of XDP on {atTc.Name}, which needs more CPU ({atTc.Why})"
+                ? $"it runs at tc instead of XDP on {atTc.Name}, which needs more CPU ({atTc.ExplainTc()})"
                 : null,
             Fault = HeartbeatStale ? "the filter lost contact with its agent" : UnparsedPacketDetector.Find(this),
             LimitsWithoutStake = LimitsWithoutStake,
@@ -110,7 +111,7 @@ public sealed record FilterStatus
             StakeProblem = Stake switch
             {
                 null when !LimitsWithoutStake || FilterProtection.NeedsStakeKey(Version) => "xdp.stake is not set",
-                null => "no validator responds on the node",
+                null => "no validator on the node reports stakes",
                 { AgeSeconds: null } => "the stake source has not responded yet",
                 { HasNode: false } => "this node is not in the stake table",
                 _ => Stake.Stale,
@@ -196,6 +197,12 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
     [JsonInclude]
     internal ulong RxPackets { get; init; }
 
+    [JsonInclude]
+    internal string? Driver { get; init; }
+
+    [JsonInclude]
+    internal int Mtu { get; init; }
+
     /// <summary>
     /// True if the filter is attached as requested. False if it is not attached, or fell back from XDP to tc, which uses several times as
     /// much CPU. The filter falls back when another program occupies the XDP hook or the driver has no XDP support. In follow mode, tc is
@@ -204,6 +211,13 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
     public bool IsAsWanted =>
         Attach is "driver-frags" or "driver" or "generic" or "follow"
         || (Attach == "tcx" && (Slot, Owner) is (XdpSlots.Tcx, _) or (XdpSlots.Follow, ""));
+
+    /// <summary>Says why the filter runs at tc. If the spec asks for that, the agent does not know the reason.</summary>
+    internal string? ExplainTc()
+    {
+        var refusal = NicDriver.Find(Driver)?.FindXdpRefusals(new NicSetup(Mtu, 0), XdpProgram.WithFragments).FirstOrDefault();
+        return Slot == XdpSlots.Tcx ? refusal?.Reason ?? "the node's profile has xdpSlot: tcx" : Why;
+    }
 }
 
 /// <param name="Group">The sender group, such as <c>Staked</c> or <c>Unknown</c>.</param>

@@ -85,7 +85,8 @@ internal static class FilterWarnings
 
         var start = mode == FilterMode.Guard ? "whenever the node is flooded (mode: guard)" : "(mode: enforce)";
         var condition = hasFilter ? "" : ", once the node has booted an image with the filter";
-        return $"begins to drop packets {start}{condition}{DescribePriority(spec, seen, nextVersion)}";
+        var atTc = XdpSlots.Choose(node) == XdpSlots.Tcx ? "; with xdpSlot: tcx, it runs at tc instead of XDP, which needs more CPU" : "";
+        return $"begins to drop packets {start}{condition}{DescribePriority(spec, seen, nextVersion)}{atTc}";
     }
 
     /// <summary>Returns why an old agent will have no usable stake table; null if it may have one.</summary>

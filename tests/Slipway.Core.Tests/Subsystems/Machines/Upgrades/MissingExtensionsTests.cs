@@ -15,6 +15,7 @@ public sealed class MissingExtensionsTests
     [Theory]
     [InlineData(Own, null, false, "already runs registry.example/own:v1.13.9, which lacks slipway-xdp")]
     [InlineData(Own, Filter, false, "already runs")]
+    [InlineData(Own, null, false, null, true)]
     [InlineData(Own, "siderolabs/nvme-cli", true, "which lacks nvme-cli")]
     [InlineData(Other, null, false, "the spec does not say that it contains the XDP filter")]
     [InlineData(Other, Filter, false, null)]
@@ -24,7 +25,8 @@ public sealed class MissingExtensionsTests
         string installer,
         string? listed,
         bool hasFilter,
-        string? refusal
+        string? refusal,
+        bool isFirstRun = false
     )
     {
         var desired = Sample.Desired(1, 1);
@@ -52,9 +54,15 @@ public sealed class MissingExtensionsTests
         };
         var observed = Sample.Converged(desired) with { Nodes = new Dictionary<string, NodeObservation> { [worker.Name] = seen } };
 
-        var found = UpgradeRefusals.Find(desired, observed).Select(one => one.Message).ToList();
+        if (isFirstRun)
+        {
+            observed = observed with { Local = observed.Local with { Bootstrap = observed.Local.Bootstrap! with { AwaitsCilium = true } } };
+        }
+
+        var found = UpgradeRefusals.Find(desired, observed).ToList();
 
         Assert.Equal(refusal is null ? 0 : 1, found.Count);
-        Assert.All(found, message => Assert.Contains(refusal!, message, StringComparison.Ordinal));
+        Assert.All(found, one => Assert.Contains(refusal!, one.Message, StringComparison.Ordinal));
+        Assert.All(found.Where(_ => !hasFilter), one => Assert.Contains("--push", $"{one}{one.Step}", StringComparison.Ordinal));
     }
 }
