@@ -27,7 +27,8 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
         try
         {
             var history = await ReadAsync(cancellationToken);
-            string?[] notices = [history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location), history.DescribeUndoneSwitch(plan)];
+            var undone = history.DescribeUndoneSwitch(plan.Actions.SelectMany(action => action.Changes));
+            string?[] notices = [history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location), undone];
             var notice = string.Join(". Also, ", notices.OfType<string>());
             return notice.Length == 0 ? plan : plan with { SpecNotice = notice, Warnings = [notice, .. plan.Warnings] };
         }

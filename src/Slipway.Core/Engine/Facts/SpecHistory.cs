@@ -67,10 +67,9 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
             : $"another spec was applied {applied}, and this checkout has not run it; if your spec lacks its changes, {Advice}";
     }
 
-    /// <summary>Returns a notice if the plan undoes the <see cref="FilterSwitch"/>; otherwise null.</summary>
-    public string? DescribeUndoneSwitch(Plan plan) =>
-        FilterSwitch is { } last
-        && plan.Actions.SelectMany(action => action.Changes).Any(change => FilterSettings.EndsMode(change, last.Mode))
+    /// <summary>Returns a notice if the changes undo the <see cref="FilterSwitch"/>; otherwise null.</summary>
+    public string? DescribeUndoneSwitch(IEnumerable<ConfigChange> changes) =>
+        FilterSwitch is { } last && changes.Any(last.IsUndoneBy)
             ? $"the XDP filter was switched to mode {last.Mode} {DescribeAuthor(last.By, last.Time)}; write 'mode: {last.Mode}' under "
                 + "'xdp' in your spec, unless you mean to undo that"
             : null;
@@ -84,4 +83,8 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
 internal sealed record SpecRevision(string Checksum, string By, DateTimeOffset Time, IReadOnlyList<string> Checkouts);
 
 /// <param name="By">Who switched, as user@machine.</param>
-internal sealed record FilterSwitchRecord(string Mode, string By, DateTimeOffset Time);
+internal sealed record FilterSwitchRecord(string Mode, string By, DateTimeOffset Time)
+{
+    public bool IsUndoneBy(ConfigChange change) =>
+        change.Path == $"configFiles[{FilterExtension.ConfigFile}].content.mode" && change.Before == $"\"{Mode}\"";
+}

@@ -14,7 +14,7 @@ internal static class MissingExtensions
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         desired.NodesInScope.Select(node => Find(desired.Spec, node, observed)).OfType<ChangeRefusal>();
 
-    /// <summary>True if the node needs the XDP filter from the operator's own installer, and the spec does not say that it is there.</summary>
+    /// <summary>True if the XDP filter must come from the operator's own installer, and the spec does not list it there.</summary>
     public static bool IsFilterAssumed(ClusterSpec spec, NodeImage image) =>
         image is { IsBuiltHere: false, SchematicId: null }
         && image.Extensions.Contains(FilterExtension.Name)

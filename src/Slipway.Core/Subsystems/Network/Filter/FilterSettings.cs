@@ -147,10 +147,6 @@ public static partial class FilterSettings
 
     internal static bool AreChangedBy(IEnumerable<ConfigChange> changes) => changes.Any(change => change.Document == Document);
 
-    /// <summary>True if the change replaces this mode with another one.</summary>
-    internal static bool EndsMode(ConfigChange change, string mode) =>
-        change.Document == Document && change.Path.EndsWith(".mode", StringComparison.Ordinal) && change.Before == mode;
-
     /// <summary>Reads the filter mode; null if the config does not contain the agent's file.</summary>
     internal static FilterMode? ReadMode(Sensitive config) => ReadMode(ParseSettings(config));
 
