@@ -6,7 +6,6 @@ using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Importing;
 using Slipway.Core.Installers;
-using Slipway.Core.Layouts;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;

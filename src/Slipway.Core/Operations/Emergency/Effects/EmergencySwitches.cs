@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
-using Slipway.Core.Leaving.Effects;
 
 namespace Slipway.Core.Operating;
 

@@ -1,6 +1,5 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Layouts;
 using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Upgrades;
