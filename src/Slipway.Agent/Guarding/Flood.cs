@@ -42,6 +42,9 @@ internal sealed class Flood(string cause, TimeProvider time)
     private bool _hasBeenCut;
     private bool _hasFastSender;
 
+    /// <summary>The rate that the node handled when it last lost packets, as a factor of the pool's rate.</summary>
+    private double _capacity;
+
     /// <summary>Describes the traffic that triggered flood detection.</summary>
     public string Cause => cause;
 
@@ -123,18 +126,22 @@ internal sealed class Flood(string cause, TimeProvider time)
             return isTooSmall ? Share * (1 + Growth) : Share;
         }
 
-        var handledShare = traffic.Handled / limit;
+        // One reading may at most halve the estimate. It is too low if the node stalled, or if the overload ended within the interval.
+        _capacity = Math.Max(traffic.Handled / limit, _capacity / 2);
 
         // The first loss may be a single stall, which is no reason to shrink the pool.
-        return HasSeenLoss || traffic.FollowsLoss ? Cut(handledShare, traffic.LossRatio) : Math.Max(handledShare, Share);
+        return HasSeenLoss || traffic.FollowsLoss ? Cut(traffic.LossRatio) : Math.Max(_capacity, Share);
     }
 
-    private double Cut(double handledShare, double lossRatio)
+    /// <summary>Lowers the limit below the rate that the node handles, so that its full queues can drain.</summary>
+    private double Cut(double lossRatio)
     {
-        // Lower the limit below the rate that the node handles, so that its full queues can drain. Once that rate is known, a stall may
-        // at most halve the limit.
-        var cut = Math.Min(CutPerLoss * lossRatio, MaxCut);
-        var share = _hasBeenCut ? Math.Min(Math.Max(handledShare, Share / 2) * (1 - cut), Share) : handledShare * (1 - cut);
+        var share = _capacity * (1 - Math.Min(CutPerLoss * lossRatio, MaxCut));
+        if (_hasBeenCut)
+        {
+            return Math.Min(share, Share);
+        }
+
         _hasBeenCut = true;
         return share;
     }

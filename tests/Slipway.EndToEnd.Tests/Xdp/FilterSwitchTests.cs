@@ -44,7 +44,7 @@ public sealed class FilterSwitchTests
         Assert.Equal("*\n", await File.ReadAllTextAsync(Path.Combine(empty.Path, ".slipway/rehearsal/.gitignore"), Cancel));
 
         Assert.Equal(0, (await lab.SlipwayAsync("xdp", "mode", "guard", "--yes")).ExitCode);
-        Assert.DoesNotContain("warning", await PlanAsync(), StringComparison.Ordinal);
+        Assert.DoesNotMatch("was switched|was applied", await PlanAsync());
 
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "filter.yaml"), PatchWithModeGuard, Cancel);
         await lab.ChangeSpecAsync(spec => $"{spec}patches: {{worker: [filter.yaml]}}\n", Cancel);

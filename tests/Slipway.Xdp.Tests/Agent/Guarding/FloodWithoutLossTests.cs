@@ -104,6 +104,33 @@ public sealed class FloodWithoutLossTests
     }
 
     [Fact]
+    public void The_reading_in_which_a_fast_sender_is_stopped_leaves_room_for_the_others()
+    {
+        var flood = new Flood("a fast sender", _time);
+        var overloaded = new PoolTraffic
+        {
+            Pool = new(PortRole.Tvu, PeerGroup.Staked),
+            Limits = s_limits.Single(limit => limit is { Role: PortRole.Tvu, Group: PeerGroup.Staked }),
+            Sent = 250_000,
+            SentNow = 250_000,
+            Accepted = 66_000,
+            Rejected = 184_000,
+            OverSourceLimit = 184_000,
+            Invalid = 0,
+            Handled = 125_000,
+            HasLoss = true,
+            FollowsLoss = false,
+            OwnLoss = 12_500,
+            LossRatio = 0.5,
+        };
+
+        flood.Update(overloaded, maxShare: 1);
+        flood.Update(overloaded with { Handled = 25_000, FollowsLoss = true }, maxShare: 1);
+
+        Assert.Equal(56_250, flood.Limits!.TotalRate!.Value, tolerance: 1);
+    }
+
+    [Fact]
     public void A_soft_limit_shrinks_to_that_of_an_ordinary_sender_in_a_flood()
     {
         var usual = s_limits.Single(limit => limit is { Role: PortRole.TpuQuic, Group: PeerGroup.Unknown });
