@@ -59,9 +59,13 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
     }
 
     [Theory]
-    [InlineData("11.0.0.1", 0)]
-    [InlineData("45.0.0.1", 11)]
-    public async Task One_address_is_held_to_its_limit_without_kernel_loss_and_gains_nothing_by_a_pause(string address, int pauseSeconds)
+    [InlineData("11.0.0.1", 0, 2_048)]
+    [InlineData("45.0.0.1", 11, 16_623)]
+    public async Task One_address_is_held_to_its_limit_without_kernel_loss_and_gains_nothing_by_a_pause(
+        string address,
+        int pauseSeconds,
+        int limit
+    )
     {
         var (config, link) = await RenderAgentConfigAsync();
         using var validator = new SolanaRpc(_host.Wire.Node, "127.0.0.1:8899", new SolanaCluster("45.0.0"));
@@ -75,23 +79,24 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
         Pulse(seconds: 2);
         await Task.Delay(TimeSpan.FromSeconds(pauseSeconds), TestContext.Current.CancellationToken);
         var before = AwaitStatus();
-        Pulse(seconds: 0.3);
+        var elapsed = Pulse(seconds: 0.3);
         var after = AwaitStatus();
 
         Assert.True(after.Guard is { Arms: 1, ArmsByLoss: 0 });
         Assert.Equal(0, Count(after, Verdict.WouldDrop) - Count(before, Verdict.WouldDrop));
-        Assert.InRange(
-            Count(after, Verdict.Pass) - Count(before, Verdict.Pass),
-            1,
-            (Count(after, Verdict.Drop) - Count(before, Verdict.Drop)) / 5
-        );
+        Assert.True(Count(after, Verdict.Drop) > Count(before, Verdict.Drop));
+        // The burst holds the packets of 1/16 s, and the filter's clock advances in ticks.
+        Assert.InRange(Count(after, Verdict.Pass) - Count(before, Verdict.Pass), 1, limit * (elapsed + 0.1));
 
-        void Pulse(double seconds)
+        double Pulse(double seconds)
         {
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < seconds; )
+            var clock = Stopwatch.StartNew();
+            while (clock.Elapsed.TotalSeconds < seconds)
             {
                 flooder.Send(ping);
             }
+
+            return clock.Elapsed.TotalSeconds;
         }
     }
 
