@@ -44,6 +44,9 @@ internal sealed record ArmingReport
 
     public IReadOnlyList<ArmingFinding> Findings { get; init; } = [];
 
+    /// <summary>Says where and why the filter runs at tc instead of XDP; null if it does not.</summary>
+    internal string? AtTc { get; private init; }
+
     public static ArmingReport Create(NodeFilterReport filter, TimeSpan minObserved)
     {
         var report = new ArmingReport
@@ -52,6 +55,7 @@ internal sealed record ArmingReport
             Decision = ArmingDecision.Unknown,
             Mode = filter.Status?.Mode,
             Guard = filter.Status?.Guard,
+            AtTc = filter.Protection.AtTc,
         };
         if (filter.Status?.Observation is { } seen)
         {

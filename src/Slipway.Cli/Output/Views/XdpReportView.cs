@@ -45,6 +45,11 @@ internal static class XdpReportView
         );
         console.Paragraph("  stake   ", DescribeStake(report.SecondsWithStake));
         console.Paragraph("  losses  ", report.Lost?.Describe() ?? "the node lost no packets");
+        if (report.AtTc is { } atTc)
+        {
+            console.Paragraph("  hook    ", atTc);
+        }
+
         if (report.FloodDrops is { } floodDrops)
         {
             console.Paragraph("  floods  ", DescribeFloodDrops(report.Mode, floodDrops));

@@ -37,7 +37,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         State == FilterState.ProtectingWithPriority ? "protecting with priority for stake" : $"{State}".ToLowerInvariant();
 
     /// <summary>Says where and why the filter runs at tc instead of XDP; null if it does not.</summary>
-    private string? AtTc { get; init; }
+    internal string? AtTc { get; init; }
 
     /// <summary>True if the agent has a fault that changing the filter's mode or the node's image does not fix.</summary>
     private bool IsFaulty { get; init; }

@@ -200,6 +200,16 @@ public sealed class ArmingReportTests
         Assert.Equal(ArmingDecision.Safe, ArmingReport.Create(filter with { Status = status }, s_day).Decision);
     }
 
+    [Fact]
+    public void The_page_says_that_the_filter_runs_at_tc()
+    {
+        var filter = Observed([]);
+
+        var report = ArmingReport.Create(filter with { Protection = filter.Protection with { AtTc = "it runs at tc" } }, s_day);
+
+        Assert.Contains("hook    it runs at tc", Print(report), StringComparison.Ordinal);
+    }
+
     private static NodeFilterReport Observed(CounterStatus[] drops, params SenderStatus[] senders) =>
         new()
         {
