@@ -14,7 +14,6 @@ internal sealed partial class AgentLoop
     private readonly LossMeter _losses = new(folders.Proc, dataplane.MissedPackets);
     private readonly ValidatorSockets _sockets = new(time);
     private TrafficObservation? _observation;
-    private bool _hasForgottenRoles;
 
     private bool IsGuarding => _plan?.Mode == FilterMode.Guard;
 
@@ -66,8 +65,10 @@ internal sealed partial class AgentLoop
         _observation?.AddFloodDrops(drops);
 
         // A restarted client may use other ports. Their old roles would drop the gossip that it needs before it opens its RPC.
-        var dropsPayloads = drops.Any(cell => cell is { Packets: > 0, Reason: not Reason.Banned } && TrafficMeter.IsInvalid(cell));
-        _hasForgottenRoles |= dropsPayloads && _contact?.ForgetUnconfirmed() == true;
+        if (drops.Any(cell => cell is { Packets: > 0, Reason: not Reason.Banned } && TrafficMeter.IsInvalid(cell)))
+        {
+            _contact?.ForgetUnconfirmed();
+        }
     }
 
     private List<FloodStatus> ListFloods() =>

@@ -9,6 +9,7 @@ namespace Slipway.Agent.Running;
 internal sealed partial class AgentLoop
 {
     private FilterPlan? _plan;
+    private OwnContact? _plannedContact;
     private bool _isPlanInKernel;
     private DateTimeOffset? _beatAt;
     private IReadOnlyList<IPAddress> _addresses = [];
@@ -20,9 +21,8 @@ internal sealed partial class AgentLoop
         Try(() => _addresses = ownAddresses());
         if (changed || _plan is null || HaveAddressesChanged(_plan))
         {
-            // Mode enforce drops every packet that does not fit a port's role, and a restarted client may use other ports.
-            var contact = _watch.Config.Mode == FilterMode.Enforce ? _contact?.Current : _contact?.Remembered;
-            _plan = FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses, contact);
+            _plannedContact = SelectContact();
+            _plan = FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses, _plannedContact);
         }
         else if (_isPlanInKernel)
         {
@@ -40,6 +40,9 @@ internal sealed partial class AgentLoop
         });
         return _isPlanInKernel;
     }
+
+    /// <summary>Mode enforce drops every packet that does not fit a port's role, and a restarted client may use other ports.</summary>
+    private OwnContact? SelectContact() => _watch.Config.Mode == FilterMode.Enforce ? _contact?.Current : _contact?.Remembered;
 
     private bool HaveAddressesChanged(FilterPlan plan) =>
         !plan.OwnAddresses.SequenceEqual(FilterPlan.OwnAddressesOf(_watch.Config, _addresses));

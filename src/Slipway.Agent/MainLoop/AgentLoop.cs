@@ -36,11 +36,11 @@ internal sealed partial class AgentLoop(
     private MetricsServer? _server;
     private AuditLog? _audit;
     private StakeKeeper? _stake;
-    private Task<bool>? _refreshing;
+    private PeriodicRefresh? _stakeRefresh;
     private StakeConfig? _source;
     private StakeConfig? _validator;
     private ContactKeeper? _contact;
-    private long? _refreshedAt;
+    private PeriodicRefresh? _contactRefresh;
     private IReadOnlyList<InterfaceStatus> _interfaces = [];
     private string? _loggedStakeError;
 
@@ -86,8 +86,8 @@ internal sealed partial class AgentLoop(
 
         _problems.AddRange(_watch.Status.Findings);
         var changed = RefreshStake(cancellationToken) || reconfigured;
-        changed |= _contact?.Poll(cancellationToken) == true || _hasForgottenRoles;
-        _hasForgottenRoles = false;
+        _contactRefresh?.Poll(isWaiting: _contact!.Current is null, cancellationToken);
+        changed |= SelectContact() != _plannedContact;
         var updated = Plan(changed);
         // Attach before the remaining steps, because the node is unprotected from boot until this point.
         Try(() => _interfaces = _files.WithBandwidth(dataplane.Attach(_watch.Config.Interfaces, _problems.Add)));
@@ -136,23 +136,35 @@ internal sealed partial class AgentLoop(
             _guard.Reset("the mode has changed");
         }
 
+        if (config.Validator != _validator || (config.Stake ?? config.Validator) != _source)
+        {
+            ChooseSources(config);
+        }
+    }
+
+    /// <summary>Abandons any refresh from the old sources. It ends at its own deadline, and its result is ignored.</summary>
+    private void ChooseSources(AgentConfig config)
+    {
         if (config.Validator != _validator)
         {
             _validator = config.Validator;
-            _contact = _validator is null ? null : new(new RpcStakeSource(_validator, time).ReadContactAsync, _validator.Refresh, time);
+            _contact = _validator is null ? null : new(time);
         }
 
-        if ((config.Stake ?? _validator) != _source)
+        var source = config.Stake ?? _validator;
+        var ownRpc = _validator is null ? null : new RpcStakeSource(_validator, time, _contact);
+
+        // If the validator is the stake source, each refresh of the stakes also reads its contact info.
+        _contactRefresh = ownRpc is null || source == _validator ? null : new(ownRpc.RefreshContactAsync, _validator!.Refresh, time);
+        if (source != _source)
         {
-            // Abandon any refresh from the old source. It ends at its own deadline, and its result is ignored.
-            _refreshing = null;
-            _refreshedAt = null;
-            _source = config.Stake ?? _validator;
+            _source = source;
             IStakeSource? reader =
-                _source is null ? null
-                : _source.File is null ? new RpcStakeSource(_source, time)
-                : new FileStakeSource(_source);
-            _stake = reader is null ? null : new StakeKeeper(_source!, reader, paths.KeptStake, time);
+                source is null || source == _validator ? ownRpc
+                : source.File is null ? new RpcStakeSource(source, time)
+                : new FileStakeSource(source);
+            _stake = reader is null ? null : new StakeKeeper(source!, reader, paths.KeptStake, time);
+            _stakeRefresh = _stake is null ? null : new(_stake.RefreshAsync, source!.Refresh, time);
         }
     }
 
@@ -180,9 +192,7 @@ internal sealed partial class AgentLoop(
         }
     }
 
-    /// <summary>
-    /// Starts or collects a stake refresh without blocking, so a slow RPC delays nothing else. Returns true if the table changed.
-    /// </summary>
+    /// <summary>Starts or collects a stake refresh. Returns true if the table changed.</summary>
     private bool RefreshStake(CancellationToken cancellationToken)
     {
         if (_stake is null)
@@ -191,21 +201,11 @@ internal sealed partial class AgentLoop(
         }
 
         var changed = _stake.Expire();
-        if (_refreshing is null && (_refreshedAt is not { } last || time.GetElapsedTime(last) >= RefreshAfter(_stake)))
-        {
-            _refreshing = _stake.RefreshAsync(cancellationToken);
-        }
-
-        // A file source completes synchronously, so its stake table is available in the first round.
-        if (_refreshing is { IsCompleted: true })
-        {
-            changed |= _refreshing is { IsCompletedSuccessfully: true, Result: true };
-            _refreshing = null;
-            _refreshedAt = time.GetTimestamp();
-        }
+        var isUnconfirmed = _source!.IsOwnValidator && (!_stake.Table.IsCurrent || _contact!.Current is null);
+        changed |= _stakeRefresh!.Poll(isWaiting: _stake.Table.Staked == 0 || isUnconfirmed, cancellationToken);
 
         // An unreachable RPC causes no packet loss, so its error appears in the status but does not count as a problem.
-        if (_source!.File is null && HasStakeSource && _stake.LastError != _loggedStakeError)
+        if (_source.File is null && HasStakeSource && _stake.LastError != _loggedStakeError)
         {
             _loggedStakeError = _stake.LastError;
             log($"stake: {_loggedStakeError ?? "the source answers again"}");
@@ -217,16 +217,6 @@ internal sealed partial class AgentLoop(
                 .Select(problem => $"stake: {problem}")
         );
         return changed;
-    }
-
-    /// <summary>
-    /// Returns the refresh interval, which is shorter while there is no stake table, or the node's validator has not confirmed it. At boot
-    /// or after a restart of the client, a full interval is too long to wait.
-    /// </summary>
-    private TimeSpan RefreshAfter(StakeKeeper stake)
-    {
-        var isWaiting = stake.Table.Staked == 0 || (_source!.IsOwnValidator && !stake.Table.IsCurrent);
-        return isWaiting && _source!.Refresh > ContactKeeper.Retry ? ContactKeeper.Retry : _source!.Refresh;
     }
 
     /// <summary>

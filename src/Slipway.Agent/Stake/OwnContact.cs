@@ -9,6 +9,10 @@ namespace Slipway.Agent.Stake;
 /// <param name="Ports">The validator's UDP and TCP ports with their roles.</param>
 internal sealed record OwnContact(ushort ShredVersion, IReadOnlyList<LearntPort> Ports)
 {
+    public bool Equals(OwnContact? other) => ShredVersion == other?.ShredVersion && Ports.SequenceEqual(other.Ports);
+
+    public override int GetHashCode() => HashCode.Combine(ShredVersion, Ports.Count);
+
     public static OwnContact Create(ClusterNode node)
     {
         (string? Socket, TransportProtocol Protocol, PortRole Role)[] sockets =

@@ -10,7 +10,8 @@ using Slipway.Agent.Files;
 namespace Slipway.Agent.Stake;
 
 /// <summary>Reads stake from a Solana RPC, and the validator's own contact info from a local one.</summary>
-internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IStakeSource
+/// <param name="contacts">Receives the contact info; null unless the RPC is that of the node's validator.</param>
+internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time, ContactKeeper? contacts = null) : IStakeSource
 {
     /// <summary>The maximum response size in bytes. Mainnet responses are 2 to 4 MB.</summary>
     private const int LongestAnswer = 16 << 20;
@@ -22,8 +23,18 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
     {
         using var client = CreateClient();
         var join = new StakeJoin(config.MinimumSol);
-        await CallAsync(client, "getVoteAccounts", PassOn<VoteAccounts, VoteAccount>(join.Add), cancellationToken);
-        await CallAsync(client, "getClusterNodes", PassOn<RpcList<ClusterNode>, ClusterNode>(join.Add), cancellationToken);
+        try
+        {
+            await CallAsync(client, "getVoteAccounts", PassOn<VoteAccounts, VoteAccount>(join.Add), cancellationToken);
+        }
+        catch (StakeException) when (contacts is not null)
+        {
+            // A client that reports no stakes may still report its ports.
+            await RefreshContactAsync(cancellationToken);
+            throw;
+        }
+
+        await ReadNodesAsync(client, join.Add, cancellationToken);
         try
         {
             return join.Table(time.GetUtcNow(), config.Source);
@@ -34,23 +45,47 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
         }
     }
 
-    /// <summary>Reads the gossip entry of the validator's current identity, which can change while it runs.</summary>
-    /// <returns>Null if gossip has no such entry.</returns>
-    /// <exception cref="StakeException">The validator did not answer.</exception>
-    public async Task<OwnContact?> ReadContactAsync(CancellationToken cancellationToken)
+    /// <summary>Reads only the contact info. Returns true if the validator answered.</summary>
+    public async Task<bool> RefreshContactAsync(CancellationToken cancellationToken)
     {
         using var client = CreateClient();
-        var answer = await CallAsync(client, "getIdentity", AgentJson.Default.RpcAnswerNodeIdentity, cancellationToken);
-        OwnContact? contact = null;
-        var nodes = PassOn<RpcList<ClusterNode>, ClusterNode>(node =>
+        try
         {
-            if (node?.Pubkey is { } key && key == answer.Identity)
+            await ReadNodesAsync(client, _ => { }, cancellationToken);
+            return true;
+        }
+        catch (StakeException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads the nodes in gossip, and records the entry of the validator's identity, which can change while it runs.</summary>
+    private async Task ReadNodesAsync(HttpClient client, Action<ClusterNode> receive, CancellationToken cancellationToken)
+    {
+        OwnContact? contact = null;
+        try
+        {
+            var own = contacts is null
+                ? null
+                : await CallAsync(client, "getIdentity", AgentJson.Default.RpcAnswerNodeIdentity, cancellationToken);
+            var nodes = PassOn<RpcList<ClusterNode>, ClusterNode>(node =>
             {
-                contact = OwnContact.Create(node);
-            }
-        });
-        await CallAsync(client, "getClusterNodes", nodes, cancellationToken);
-        return contact;
+                receive(node);
+                if (node?.Pubkey is { } key && key == own?.Identity)
+                {
+                    contact = OwnContact.Create(node);
+                }
+            });
+            await CallAsync(client, "getClusterNodes", nodes, cancellationToken);
+        }
+        catch
+        {
+            contacts?.Record(null);
+            throw;
+        }
+
+        contacts?.Record(contact);
     }
 
     /// <summary>Each refresh has a new client: by the next one, DNS may have changed and an idle connection would be closed.</summary>

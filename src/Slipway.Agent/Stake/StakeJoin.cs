@@ -73,7 +73,6 @@ internal sealed class StakeJoin(long minimumSol)
             TakenAt = takenAt,
             Source = source,
             Stakes = StakeTable.Sorted(_lamports.Select(entry => StakedAddress.Create(entry.Key, entry.Value >= least ? entry.Value : 0))),
-
             IsCurrent = true,
             Odd = _odd,
         };

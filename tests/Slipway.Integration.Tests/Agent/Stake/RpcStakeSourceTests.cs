@@ -51,6 +51,22 @@ public sealed class RpcStakeSourceTests
         Assert.EndsWith("\r\n\r\n{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getVoteAccounts\"}", rpc.Requests[0], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_list_of_nodes_gives_the_stakes_and_the_contact_even_if_the_stakes_are_refused(bool hasVotes)
+    {
+        var votes = hasVotes ? Answers.Votes((1, Sol)) : """{"error": {"message": "Method not found"}}""";
+        await using var rpc = FakeRpc.Create(votes, Answers.Nodes((1, "192.0.2.1:8001")), identity: 1);
+        var contacts = new ContactKeeper(time);
+
+        var error = await Record.ExceptionAsync(() => Source(rpc.Address, contacts).ReadAsync(TestContext.Current.CancellationToken));
+
+        Assert.Equal(hasVotes, error is null);
+        Assert.Contains(contacts.Current!.Ports, port => port is { Port: 8001, Role: PortRole.Gossip });
+        Assert.Single(rpc.Requests, request => request.Contains("getClusterNodes", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task The_nodes_own_contact_gives_ports_and_shred_version()
     {
@@ -311,9 +327,15 @@ public sealed class RpcStakeSourceTests
     private static ulong LamportsAt(StakeTable table, string address) =>
         table.Stakes.Single(stake => stake.Address.ToString() == address).Lamports;
 
-    private RpcStakeSource Source(IPEndPoint address) => new(new StakeConfig { Rpc = new Uri($"http://{address}/key") }, time);
+    private RpcStakeSource Source(IPEndPoint address, ContactKeeper? contacts = null) =>
+        new(new StakeConfig { Rpc = new Uri($"http://{address}/key") }, time, contacts);
 
-    private Task<OwnContact?> ReadContactAsync(FakeRpc rpc) => Source(rpc.Address).ReadContactAsync(TestContext.Current.CancellationToken);
+    private async Task<OwnContact?> ReadContactAsync(FakeRpc rpc)
+    {
+        var contacts = new ContactKeeper(time);
+        await Source(rpc.Address, contacts).RefreshContactAsync(TestContext.Current.CancellationToken);
+        return contacts.Current;
+    }
 
     private Task<StakeTable> ReadAsync(FakeRpc rpc) => Source(rpc.Address).ReadAsync(TestContext.Current.CancellationToken);
 }

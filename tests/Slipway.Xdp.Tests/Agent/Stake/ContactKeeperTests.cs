@@ -11,49 +11,43 @@ public sealed class ContactKeeperTests
 
     private readonly FakeTimeProvider _time = new();
     private readonly ContactKeeper _keeper;
-    private bool _isDown;
 
-    public ContactKeeperTests() =>
-        _keeper = new(
-            _ =>
-                _isDown
-                    ? Task.FromException<OwnContact?>(new StakeException("down"))
-                    : Task.FromResult<OwnContact?>(new(50093, [s_gossip])),
-            TimeSpan.FromMinutes(1),
-            _time
-        );
+    public ContactKeeperTests() => _keeper = new(_time);
 
     [Fact]
     public void The_roles_outlast_a_restart_of_the_client_but_the_shred_version_does_not()
     {
-        Assert.True(PollAfter(seconds: 0));
-        Assert.False(PollAfter(seconds: 60));
-        _isDown = true;
+        _keeper.Record(new(50093, [s_gossip]));
+        var first = _keeper.Remembered;
+        RecordAfter(seconds: 60, new(50093, [s_gossip]));
+        Assert.Equal(first, _keeper.Remembered);
 
-        Assert.True(PollAfter(seconds: 60));
-        Assert.False(PollAfter(seconds: 3000));
+        RecordAfter(seconds: 60, null);
+        Assert.NotEqual(first, _keeper.Remembered);
+        RecordAfter(seconds: 3000, null);
 
         Assert.Null(_keeper.Current);
         Assert.Equal((0, s_gossip), ((int)_keeper.Remembered!.ShredVersion, Assert.Single(_keeper.Remembered.Ports)));
-        Assert.True(PollAfter(seconds: 600));
+        RecordAfter(seconds: 600, null);
         Assert.Null(_keeper.Remembered);
     }
 
     [Fact]
-    public void A_validator_that_did_not_answer_is_asked_again_after_ten_seconds()
+    public void Only_unconfirmed_roles_are_forgotten()
     {
-        _isDown = true;
-        Assert.False(PollAfter(seconds: 0));
-        _isDown = false;
+        _keeper.Record(new(50093, [s_gossip]));
+        _keeper.ForgetUnconfirmed();
+        _keeper.Record(null);
+        Assert.NotNull(_keeper.Remembered);
 
-        Assert.False(PollAfter(seconds: 9));
-        Assert.True(PollAfter(seconds: 1));
-        Assert.Equal(50093, _keeper.Current!.ShredVersion);
+        _keeper.ForgetUnconfirmed();
+
+        Assert.Null(_keeper.Remembered);
     }
 
-    private bool PollAfter(int seconds)
+    private void RecordAfter(int seconds, OwnContact? contact)
     {
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        return _keeper.Poll(TestContext.Current.CancellationToken);
+        _keeper.Record(contact);
     }
 }

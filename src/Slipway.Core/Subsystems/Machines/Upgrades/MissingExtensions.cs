@@ -15,10 +15,12 @@ internal static class MissingExtensions
 
     /// <summary>True if the XDP filter must come from the operator's own installer, and the spec does not list it there.</summary>
     public static bool IsFilterAssumed(ClusterSpec spec, NodeImage image) =>
-        image is { IsBuiltHere: false, SchematicId: null }
+        HasUnknownContent(image)
         && image.Extensions.Contains(FilterExtension.Name)
         && spec.Xdp.Version is null
         && !image.ListedExtensions.Any(FilterExtension.Is);
+
+    private static bool HasUnknownContent(NodeImage image) => image is { IsBuiltHere: false, SchematicId: null };
 
     private static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
@@ -28,7 +30,7 @@ internal static class MissingExtensions
         // A wiped machine boots the system on its disk, and has not run the installer yet. A first run must go on to install Cilium.
         if (
             observed.Nodes.GetValueOrDefault(node.Name) is not { Config: { } config, Boot: { Installing: false } boot } seen
-            || image is { IsBuiltHere: true } or { SchematicId: not null }
+            || !HasUnknownContent(image)
             || record?.Image == UpgradeRecord.BeforeWipe
             || observed.Local.IsDayZero
         )
