@@ -114,9 +114,13 @@ internal sealed record FilterPlan
             Protocol = NameOf(port.Ports.Protocol),
             First = port.Ports.First,
             Last = port.Ports.Last,
-            Role = port.Role,
+            Role = port.Role == PortRole.Gossip && HasGossipElsewhere(port.Ports) ? PortRole.Guarded : port.Role,
         });
         return [.. learnt, .. configured];
+
+        // A validator keeps its gossip port until it restarts, and may use the newly configured port for something else.
+        bool HasGossipElsewhere(PortRange ports) =>
+            learnt.Any(port => port.Role == PortRole.Gossip && (port.First < ports.First || port.First > ports.Last));
     }
 
     /// <summary>

@@ -45,10 +45,10 @@ internal sealed partial class AgentLoop(
     private string? _loggedStakeError;
 
     /// <summary>
-    /// False for a node that has neither a configured stake source nor a validator whose RPC has answered lately. That is no problem to
-    /// report.
+    /// False for a node that has neither a configured stake source nor a validator that reports stakes and has answered lately. That is no
+    /// problem to report.
     /// </summary>
-    private bool HasStakeSource => _watch.Config.Stake is not null || _contact?.Remembered is not null;
+    private bool HasStakeSource => _watch.Config.Stake is not null || (_contact?.Remembered is not null && _stake!.Table.Staked > 0);
 
     /// <summary>Runs until the token is cancelled, and then leaves or detaches the filter as configured.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -173,6 +173,27 @@ public sealed class StakeSourceTests : IDisposable
     }
 
     [Fact]
+    public void A_validator_that_reports_only_its_ports_is_no_stake_source()
+    {
+        _home.Configure($$""" "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": null """);
+        using var rpc = new SolanaRpc(_wire.Node, Local, s_cluster);
+        rpc.Answers = request =>
+            request.Contains("getVoteAccounts", StringComparison.Ordinal)
+                ? """{"error": {"message": "Method not found"}}"""
+                : s_cluster.Answer(request);
+        using var agent = _home.Start();
+        using var gossip = new UdpInbox(_wire, 8001, Stakeholder);
+
+        var status = _home.Until(status =>
+        {
+            gossip.Send(1);
+            return status.Counters.Any(cell => cell.Role == PortRole.Gossip);
+        });
+
+        Assert.True(status is { Stake: null, Problems: [] });
+    }
+
+    [Fact]
     public void A_validator_whose_RPC_refuses_is_no_stake_source_unless_the_configuration_names_it()
     {
         _home.Configure($$""" "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": null """);

@@ -17,6 +17,7 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
     private const int Port = 8001;
     private const int FloodBatch = 10_000;
     private const int HonestBatch = 100;
+    private const string VoteAccount = "7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2";
 
     private readonly TalosHost _host = new(shipped);
 
@@ -98,6 +99,25 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
 
             return clock.Elapsed.TotalSeconds;
         }
+    }
+
+    [Theory]
+    [InlineData("", 8000)]
+    [InlineData("-- --gossip-port=8005", 8005)]
+    public async Task The_gossip_port_of_the_spec_has_its_role_before_a_validator_answers(string arguments, int port)
+    {
+        const string Validator = "--image registry.example/agave:v4.5.0 --cluster testnet --vote-account " + VoteAccount;
+        var (config, link) = await InitialAgentConfig.RenderAsync($"{Validator} {arguments}", TestContext.Current.CancellationToken);
+        using var sender = new UdpInbox(_host.Wire, port);
+        RenameLink(link);
+        _host.Configure(config);
+        using var service = _host.Start();
+        _host.Until(status => status.Interfaces is [{ Attach: "driver-frags" }]);
+
+        sender.Send(HonestBatch);
+
+        var counted = Assert.Single(AwaitStatus().Counters, cell => cell is { Role: not PortRole.None, Packets: > 0 });
+        Assert.Equal((PortRole.Gossip, (ulong)HonestBatch), (counted.Role, counted.Packets));
     }
 
     private static long Count(AgentStatus status, Verdict verdict) =>

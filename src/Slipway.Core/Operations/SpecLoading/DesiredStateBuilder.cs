@@ -141,6 +141,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
                 CiliumValues = null,
                 HasStandInSecrets = HasStandInSecrets,
                 StakeList = stake,
+                GossipPort = AgaveArguments.FindGossipPort(spec, node),
                 BaseConfig = bases[node.Role],
                 ReadBase = read.GetValueOrDefault(node.Role),
                 Firewall = firewall,

@@ -38,16 +38,17 @@ public static class AgentConfigJson
         [.. spec.Xdp.Known.Union(PortOpening.NamedNetworks(spec.Policies))];
 
     /// <summary>Renders the configuration as JSON that ends with a line break.</summary>
-    public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ClientPorts.ListFiltered(spec, node));
+    public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ClientPorts.ListFiltered(spec, node), gossip: null);
 
     /// <param name="udp">The validator's UDP ports.</param>
-    internal static string Render(ClusterSpec spec, NodeSpec node, IEnumerable<PortRange> udp)
+    /// <param name="gossip">The port among them that the spec names for gossip; null if it names none.</param>
+    internal static string Render(ClusterSpec spec, NodeSpec node, IEnumerable<PortRange> udp, PortRange? gossip)
     {
         var config = new JsonObject
         {
             ["version"] = 1,
             ["mode"] = spec.Xdp.Mode.ToString().ToLowerInvariant(),
-            ["ports"] = new JsonArray([.. udp.Select(ports => Port(ports, "udp", "guarded")), Port(spec.Policies.Rpc, "tcp", "rpc")]),
+            ["ports"] = new JsonArray([.. udp.SelectMany(ports => AssignRoles(ports, gossip)), Port(spec.Policies.Rpc, "tcp", "rpc")]),
             ["operators"] = Texts(spec.Network.OperatorCidrs),
             ["clusterNodes"] = Texts(NodeAddresses.Collect(spec.Nodes)),
             ["banned"] = Texts(spec.Policies.DenyCidrs),
@@ -120,6 +121,11 @@ public static class AgentConfigJson
             ["metrics"] = Metrics(node),
             ["interfaces"] = new JsonArray(Interface("lo", "off")),
         }.ToJsonString(s_options) + "\n";
+
+    private static IEnumerable<JsonObject> AssignRoles(PortRange udp, PortRange? gossip) =>
+        gossip is not null && udp.Overlaps(gossip)
+            ? [Port(gossip, "udp", "gossip"), .. udp.Without(gossip).Select(ports => Port(ports, "udp", "guarded"))]
+            : [Port(udp, "udp", "guarded")];
 
     private static JsonObject Interface(string name, string slot) => new() { ["name"] = name, ["slot"] = slot };
 

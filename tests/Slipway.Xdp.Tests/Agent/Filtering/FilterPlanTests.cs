@@ -219,6 +219,22 @@ public sealed class FilterPlanTests
     }
 
     [Fact]
+    public void A_configured_gossip_port_keeps_its_role_only_until_the_validator_names_another()
+    {
+        var config = AgentConfig.Default with
+        {
+            Ports = [new() { Ports = new(TransportProtocol.Udp, 8020, 8020), Role = PortRole.Gossip }],
+        };
+        IPAddress[] own = [IPAddress.Parse("192.0.2.9")];
+
+        var before = FilterPlan.Create(config, StakeTable.Empty, own);
+        var after = FilterPlan.Create(config, StakeTable.Empty, own, new(0, [new(own[0], TransportProtocol.Udp, 8001, PortRole.Gossip)]));
+
+        Assert.Equal(PortRole.Gossip, before.RoleOf(TransportProtocol.Udp, 8020));
+        Assert.Equal(PortRole.Guarded, after.RoleOf(TransportProtocol.Udp, 8020));
+    }
+
+    [Fact]
     public void The_validator_is_asked_on_the_RPC_port_whatever_the_stake_source_is()
     {
         var rpc = new PortConfig { Ports = new(TransportProtocol.Tcp, 7899, 7900), Role = PortRole.Rpc };

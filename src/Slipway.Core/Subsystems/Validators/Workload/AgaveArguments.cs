@@ -1,3 +1,5 @@
+using Slipway.Core.Spec.Formats;
+
 namespace Slipway.Core.Validators;
 
 /// <summary>
@@ -63,6 +65,19 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     /// </summary>
     public static string ChooseLimitOption(ValidatorRequest request) =>
         request.Version?.IsAtLeast(4, 3) == true ? AgaveOption.BlockstoreSize : AgaveOption.LedgerSize;
+
+    /// <summary>Returns the gossip port of the spec's validator on a node; null without one, or if a variable hides the port.</summary>
+    public static PortRange? FindGossipPort(ClusterSpec spec, NodeSpec node)
+    {
+        if (spec.ValidatorOn(node.Name) is not { } validator)
+        {
+            return null;
+        }
+
+        var arguments = new AgaveArguments(spec, node, new NodeCommandLine(spec, validator, node.Name).Request);
+        var text = arguments.Find("--gossip-port")?.Value ?? $"{arguments.DefaultGossipPort}";
+        return MiscFormats.TryPorts(text, out var port) ? port : null;
+    }
 
     public AgaveOption? Find(string name) => Given.FirstOrDefault(option => option.Name == name);
 

@@ -113,7 +113,8 @@ internal static class PatchVariables
                     : AgentConfigJson.Render(
                         request.Spec,
                         request.Node,
-                        ClientPorts.ListFiltered(request.Spec, request.Node).SelectMany(PodRouting.For(request.Spec).ToFilter)
+                        ClientPorts.ListFiltered(request.Spec, request.Node).SelectMany(PodRouting.For(request.Spec).ToFilter),
+                        request.GossipPort
                     )
             );
             if (request.StakeList is { } list)

@@ -29,6 +29,9 @@ public sealed record RenderRequest
     /// <summary>The content of <c>xdp.stake.file</c> as it is sent to the agents; null if there is none.</summary>
     public string? StakeList { get; init; }
 
+    /// <summary>The gossip port of the spec's validator on this node; null if there is none.</summary>
+    internal PortRange? GossipPort { get; init; }
+
     /// <summary>The user's own config for the node's role, or null to generate one.</summary>
     public PatchSource? BaseConfig { get; init; }
 
