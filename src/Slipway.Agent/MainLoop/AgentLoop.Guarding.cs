@@ -1,5 +1,6 @@
 using Slipway.Agent.Guarding;
 using Slipway.Xdp;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Running;
@@ -65,11 +66,17 @@ internal sealed partial class AgentLoop
         _observation?.AddFloodDrops(drops);
 
         // A restarted client may use other ports. Their old roles would drop the gossip that it needs before it opens its RPC.
-        if (drops.Any(cell => cell is { Packets: > 0, Reason: not Reason.Banned } && TrafficMeter.IsInvalid(cell)))
+        if (drops.Any(MayShowWrongRole))
         {
             _contact?.ForgetUnconfirmed();
         }
     }
+
+    /// <summary>Invalid packets of unknown senders show nothing about a port, unless validators count as unknown senders too.</summary>
+    private bool MayShowWrongRole(CounterStatus dropped) =>
+        dropped is { Packets: > 0, Reason: not Reason.Banned }
+        && TrafficMeter.IsInvalid(dropped)
+        && (new PoolId(dropped.Role, dropped.Group).IsOfPeers || !_plan!.IsInStakeTable);
 
     private List<FloodStatus> ListFloods() =>
         [

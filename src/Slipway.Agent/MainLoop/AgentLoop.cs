@@ -45,10 +45,10 @@ internal sealed partial class AgentLoop(
     private string? _loggedStakeError;
 
     /// <summary>
-    /// False for a node that has neither a configured stake source nor a validator that reports stakes and has answered lately. That is no
-    /// problem to report.
+    /// False if no stake source is configured, and the node has no validator that offers stakes. That is no problem to report.
     /// </summary>
-    private bool HasStakeSource => _watch.Config.Stake is not null || (_contact?.Remembered is not null && _stake!.Table.Staked > 0);
+    private bool HasStakeSource =>
+        _watch.Config.Stake is not null || _stake is { IsFaulty: true } || (_contact?.Remembered is not null && _stake!.Table.Staked > 0);
 
     /// <summary>Runs until the token is cancelled, and then leaves or detaches the filter as configured.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

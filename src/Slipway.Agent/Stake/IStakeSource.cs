@@ -13,4 +13,7 @@ internal sealed class StakeException(string message) : Exception(message)
     /// True if the local validator is not running. This is not a fault, but the validator may restart with different ports.
     /// </summary>
     public bool ValidatorIsDown { get; init; }
+
+    /// <summary>True if the RPC answered with an error, as it does for a method that it does not offer.</summary>
+    public bool IsRefusal { get; init; }
 }

@@ -1,7 +1,7 @@
 namespace Slipway.Agent.Stake;
 
 /// <summary>Repeats a refresh in the background, so that a slow RPC delays nothing else.</summary>
-/// <param name="refresh">Returns true if it changed something.</param>
+/// <param name="refresh">Its result is passed on by <see cref="Poll"/>.</param>
 internal sealed class PeriodicRefresh(Func<CancellationToken, Task<bool>> refresh, TimeSpan interval, TimeProvider time)
 {
     /// <summary>At boot or after a restart of the client, a full interval is too long to wait.</summary>
@@ -10,7 +10,7 @@ internal sealed class PeriodicRefresh(Func<CancellationToken, Task<bool>> refres
     private Task<bool>? _running;
     private long? _endedAt;
 
-    /// <summary>Starts or collects a refresh without blocking. Returns true if a refresh has ended and changed something.</summary>
+    /// <summary>Starts or collects a refresh without blocking. Returns true if a refresh has ended, and returned true.</summary>
     /// <param name="isWaiting">True while the source has given no usable answer. It is then asked sooner.</param>
     public bool Poll(bool isWaiting, CancellationToken cancellationToken)
     {

@@ -66,13 +66,11 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time, Cont
         OwnContact? contact = null;
         try
         {
-            var own = contacts is null
-                ? null
-                : await CallAsync(client, "getIdentity", AgentJson.Default.RpcAnswerNodeIdentity, cancellationToken);
+            var identity = contacts is null ? null : await FindIdentityAsync(client, cancellationToken);
             var nodes = PassOn<RpcList<ClusterNode>, ClusterNode>(node =>
             {
                 receive(node);
-                if (node?.Pubkey is { } key && key == own?.Identity)
+                if (node?.Pubkey is { } key && key == identity)
                 {
                     contact = OwnContact.Create(node);
                 }
@@ -86,6 +84,19 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time, Cont
         }
 
         contacts?.Record(contact);
+    }
+
+    /// <summary>Returns null if the validator does not name its identity. The stakes do not depend on it.</summary>
+    private async Task<string?> FindIdentityAsync(HttpClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await CallAsync(client, "getIdentity", AgentJson.Default.RpcAnswerNodeIdentity, cancellationToken)).Identity;
+        }
+        catch (StakeException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Each refresh has a new client: by the next one, DNS may have changed and an idle connection would be closed.</summary>
@@ -151,8 +162,12 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time, Cont
 
             await using var body = new BoundedStream(await response.Content.ReadAsStreamAsync(both.Token), LongestAnswer);
             var answer = await JsonSerializer.DeserializeAsync(body, type, both.Token);
-            return answer?.Result
-                ?? throw new StakeException(answer?.Error?.Message is { } refusal ? $"it refuses: {refusal}" : "the answer has no result");
+            return answer switch
+            {
+                { Result: { } result } => result,
+                { Error.Message: { } refusal } => throw new StakeException($"it refuses: {refusal}") { IsRefusal = true },
+                _ => throw new StakeException("the answer has no result"),
+            };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -164,6 +179,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time, Cont
             {
                 ValidatorIsDown =
                     config.IsOwnValidator && problem is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError },
+                IsRefusal = problem is StakeException { IsRefusal: true },
             };
         }
     }

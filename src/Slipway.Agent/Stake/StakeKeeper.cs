@@ -57,6 +57,9 @@ internal sealed class StakeKeeper
     /// <summary>Why the last refresh failed, or null if it succeeded.</summary>
     public string? LastError { get; private set; }
 
+    /// <summary>True if the last refresh failed for another reason than a stopped validator or a method that is not offered.</summary>
+    public bool IsFaulty { get; private set; }
+
     /// <summary>Why a valid table could not be written to the cache, or null.</summary>
     public string? CacheError { get; private set; }
 
@@ -97,6 +100,7 @@ internal sealed class StakeKeeper
         {
             var table = await _source.ReadAsync(cancellationToken);
             LastError = Consider(KeepAge(table));
+            IsFaulty = LastError is not null;
             if (LastError is null)
             {
                 Keep();
@@ -113,6 +117,7 @@ internal sealed class StakeKeeper
         {
             Failures++;
             LastError = problem.Message;
+            IsFaulty = problem is { ValidatorIsDown: false, IsRefusal: false };
             return problem.ValidatorIsDown && Forget();
         }
         catch (Exception problem) when (!cancellationToken.IsCancellationRequested)
@@ -121,6 +126,7 @@ internal sealed class StakeKeeper
             Failures++;
             var message = RpcStakeSource.OneLine($"{problem.GetType().Name}: {problem.Message}");
             LastError = $"{_config.Source}: unexpected error in the agent: {message}";
+            IsFaulty = true;
             return !ReferenceEquals(before, Table);
         }
     }

@@ -27,6 +27,8 @@ public sealed class FilterSwitchTests
 
         Assert.Equal(0, (await lab.SlipwayAsync("xdp", "mode", "observe", "--yes")).ExitCode);
 
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+
         await lab.ChangeSpecAsync(_ => guarding, Cancel);
         Assert.Contains("was switched to mode observe by ", await PlanAsync(), StringComparison.Ordinal);
 

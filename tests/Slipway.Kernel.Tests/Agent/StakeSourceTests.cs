@@ -148,7 +148,7 @@ public sealed class StakeSourceTests : IDisposable
     }
 
     [Fact]
-    public void Mode_guard_keeps_the_roles_of_a_silent_validator_until_they_drop_packets()
+    public void Mode_guard_keeps_the_roles_of_a_silent_validator_until_they_drop_packets_of_peers()
     {
         _home.Configure(
             $$"""
@@ -159,17 +159,34 @@ public sealed class StakeSourceTests : IDisposable
         using var agent = _home.StartUntil(status => status.Stake is { ShredVersion: SolanaCluster.ShredVersion });
         rpc.Instead = stream => SolanaRpc.Answer(stream, "");
         _home.Until(status => status.Stake is { ShredVersion: 0 });
-        using var gossip = new UdpInbox(_wire, 8001, "10.77.0.200");
-
-        _home.UntilSeen(() => SendOtherPayloads(status => Dropped(status) > 0));
-        Assert.Equal(PortRole.Gossip, _home.Status()!.Counters.First(cell => cell.Verdict == Verdict.Drop).Role);
-        _home.UntilSeen(() => SendOtherPayloads(status => status.Counters.Any(cell => cell.Role == PortRole.Guarded)));
-
-        bool SendOtherPayloads(Func<AgentStatus, bool> holds)
+        using (var stranger = new UdpInbox(_wire, 8001, "10.77.0.200"))
         {
-            gossip.Send(5000, bytes: 2);
+            _home.UntilSeen(() => SendOtherPayloads(stranger, status => Dropped(status) > 0));
+            var later = DateTimeOffset.UtcNow.AddSeconds(3);
+            _home.UntilSeen(() => SendOtherPayloads(stranger, status => status.WrittenAt > later));
+            Assert.DoesNotContain(_home.Status()!.Counters, cell => cell.Role == PortRole.Guarded);
+        }
+
+        using var peer = new UdpInbox(_wire, 8001, Stakeholder);
+        _home.UntilSeen(() => SendOtherPayloads(peer, status => status.Counters.Any(cell => cell.Role == PortRole.Guarded)));
+
+        bool SendOtherPayloads(UdpInbox sender, Func<AgentStatus, bool> holds)
+        {
+            sender.Send(5000, bytes: 2);
             return holds(_home.Status()!);
         }
+    }
+
+    [Fact]
+    public void A_broken_answer_of_the_validator_is_reported_by_default()
+    {
+        _home.Configure($$""" "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": null """);
+        using var rpc = new SolanaRpc(_wire.Node, Local, s_cluster) { Answers = _ => "<html>" };
+        using var agent = _home.Start();
+
+        var status = _home.Until(status => status.Stake is not null);
+
+        Assert.Contains("not the JSON of a Solana RPC", status.Stake!.LastError, StringComparison.Ordinal);
     }
 
     [Fact]

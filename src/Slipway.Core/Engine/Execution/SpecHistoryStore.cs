@@ -55,7 +55,9 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
             var before = await ReadAsync(cancellationToken);
             var becomesCurrent = changesCluster && (appliesAll || !before.IsSuperseded(revision.Checksum));
             var after = before.With(revision, becomesCurrent);
-            var text = Write(appliesAll ? after with { FilterSwitch = null } : after);
+            var keepsMode = $"{desired.Spec.Xdp.Mode}".Equals(before.FilterSwitch?.Mode, StringComparison.OrdinalIgnoreCase);
+            var endsSwitch = appliesAll && changesCluster && !keepsMode;
+            var text = Write(endsSwitch ? after with { FilterSwitch = null } : after);
             if (text != Write(before))
             {
                 await kubernetes.ApplyAsync(CreateConfigMap(text), cancellationToken);

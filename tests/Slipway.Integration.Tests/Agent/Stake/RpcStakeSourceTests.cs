@@ -68,6 +68,28 @@ public sealed class RpcStakeSourceTests
     }
 
     [Fact]
+    public async Task A_validator_that_names_no_identity_still_gives_the_stakes()
+    {
+        await using var rpc = new FakeRpc(
+            (method, stream, token) =>
+                FakeRpc.PlainAsync(
+                    stream,
+                    method == "getVoteAccounts" ? Answers.Votes((1, Sol)) : Answers.Nodes((1, "192.0.2.1:8001")),
+                    token
+                )
+        )
+        {
+            Identity = "\"",
+        };
+        var contacts = new ContactKeeper(time);
+
+        var table = await Source(rpc.Address, contacts).ReadAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(1, table.Staked);
+        Assert.Null(contacts.Current);
+    }
+
+    [Fact]
     public async Task The_nodes_own_contact_gives_ports_and_shred_version()
     {
         var own = $$"""

@@ -112,7 +112,7 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
             return GossipMeasurements.Missing(
                 Measurement.Missing(
                     $"the XDP filter counts more than {FilterLimit:N0} packets/s from one node as a flood: choose a node without a "
-                        + "validator by --to, or run 'slipway xdp mode observe' first"
+                        + "validator by --to, or run 'slipway xdp mode observe' before, and 'slipway xdp mode guard' after"
                 )
             );
         }

@@ -127,7 +127,7 @@ public sealed class ObserveSwitch
             }
         }
 
-        if (_change.Plan.Actions.Count > 0)
+        if (MayHaveFilters)
         {
             await RecordAsync(run, cancellationToken);
         }

@@ -125,7 +125,7 @@ public static class FilterModeOperation
         }
     }
 
-    /// <summary>Refuses a mode that a config patch overrides. An import keeps unusual filter settings in such a patch.</summary>
+    /// <summary>Refuses a mode that a config patch overrides. An import may create such a patch.</summary>
     private static void ThrowIfPatched(string file, DesiredState desired, FilterMode mode, List<NodeSpec> nodes)
     {
         var patched = nodes.FindAll(node => FilterSettings.ReadMode(desired.Configs[node.Name]) is { } rendered && rendered != mode);
