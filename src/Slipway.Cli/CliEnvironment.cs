@@ -1,3 +1,4 @@
+using System.Text;
 using Slipway.Cli.Composition;
 using Slipway.Core.Ports;
 
@@ -52,6 +53,8 @@ public sealed record CliEnvironment
 
     public static CliEnvironment OfProcess()
     {
+        // .NET would derive the encoding from the locale, but Talos and Slipway read every file as UTF-8.
+        Console.InputEncoding = Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         var ansi = Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
         return new CliEnvironment
         {

@@ -16,6 +16,22 @@ public sealed class ProgramTests
         Assert.Equal("Version", document.RootElement.GetProperty("kind").GetString());
     }
 
+    [Theory]
+    [InlineData("de_DE.ISO-8859-1")]
+    [InlineData("en_US.US-ASCII")]
+    public async Task Input_and_output_are_UTF_8_in_every_locale(string locale)
+    {
+        var start = new SlipwayProcess.Start
+        {
+            Variables = new Dictionary<string, string> { ["LC_ALL"] = locale },
+            Input = "version: v1alpha1\nmachine: {type: worker, nodeAnnotations: {site: Zürich 東京}}\n",
+        };
+
+        var run = await SlipwayProcess.RunAsync(start, ["config", "patch", "-", "-p", "machine: {nodeLabels: {rack: a}}"]);
+
+        Assert.True(run.Out.Contains("Zürich 東京", StringComparison.Ordinal), run.Out + run.Error);
+    }
+
     [Fact]
     public async Task A_command_that_does_not_exist_ends_with_3_and_one_clear_line()
     {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
@@ -7,6 +6,7 @@ using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
+using Slipway.Core.Files;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -116,7 +116,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
         var keys = new Redactor();
         keys.Register(desired.SecretsYaml);
-        if (files.FirstOrDefault(one => HasSecret(keys, Encoding.UTF8.GetString(one.Content.Span))) is { } found)
+        if (files.FirstOrDefault(one => HasSecret(keys, RegularFile.Decode(one.Content.ToArray()))) is { } found)
         {
             throw TextFiles.Bad(file, $"the daemon needs {found.Path}, which holds keys of the cluster", null, "leave out --without-keys");
         }

@@ -148,7 +148,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     /// </summary>
     private static SourceFile Classify(string source, byte[] content, Func<string, bool> isSecret)
     {
-        var text = Encoding.UTF8.GetString(content);
+        var text = RegularFile.Decode(content);
         if (isSecret(text) || YamlComments.TryRemove(text) is not { } withoutComments)
         {
             return new(source, content, IsSecret: true);

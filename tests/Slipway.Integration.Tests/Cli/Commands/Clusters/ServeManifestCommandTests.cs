@@ -121,10 +121,13 @@ public sealed class ServeManifestCommandTests
     [InlineData("", "add this under patches.controlPlane")]
     [InlineData("daemon: {policy: repair}", "repairs need the cluster's keys")]
     [InlineData("configs: {controlPlane: base.yaml}", "base.yaml, which holds keys of the cluster")]
+    [InlineData("configs: {controlPlane: utf16.yaml}", "utf16.yaml, which holds keys of the cluster")]
     public async Task Without_keys_a_spec_that_needs_them_or_lacks_the_access_to_Talos_is_refused(string keys, string reason)
     {
         using var folder = new CommandFolder();
         PrivateFiles.Write(folder.At("base.yaml"), (await folder.Run("config", "render", "--node", "cp1", "--show-secrets")).Out);
+        File.Copy(folder.At("base.yaml"), folder.At("utf16.yaml"));
+        File.WriteAllText(folder.At("utf16.yaml"), File.ReadAllText(folder.At("base.yaml")), Encoding.Unicode);
         File.AppendAllText(folder.At("cluster.yaml"), $"\n{keys}\n");
 
         var run = await folder.Run([.. s_manifest, "--without-keys"]);
