@@ -115,23 +115,11 @@ public static class DeparturePlanner
     /// <summary>True if the machine is in maintenance mode, regardless of its fingerprint.</summary>
     public static bool IsBlank(NodeObservation? seen) => seen is { IsBlank: true };
 
-    private static PlannedAction DeleteValidator(Departure departure, DeployedValidator validator)
-    {
-        var summary = $"delete its validator: {validator.StatefulSet}";
-        if (validator.Secret is not { } secret)
+    private static PlannedAction DeleteValidator(Departure departure, DeployedValidator validator) =>
+        CreateAction(departure, ActionKind.Delete, $"delete its validator: {validator.StatefulSet}") with
         {
-            return CreateAction(departure, ActionKind.Delete, summary) with
-            {
-                Consequences = ["the Secret with its identity is kept: others may use it"],
-            };
-        }
-
-        return CreateAction(departure, ActionKind.Delete, $"{summary} and {secret}") with
-        {
-            Consequences = ["the Secret holds the validator's identity, which is lost unless you have a copy of identity.json"],
-            Loss = $"{secret}, with the validator's identity",
+            Consequences = ["the Secret with its identity is kept"],
         };
-    }
 
     private static PlannedAction CreateAction(Departure departure, ActionKind kind, string summary) =>
         PlannedAction.For(kind, departure.Node.Name, summary);

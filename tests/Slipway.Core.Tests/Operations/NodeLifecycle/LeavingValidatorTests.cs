@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
@@ -23,7 +22,7 @@ public sealed class LeavingValidatorTests : RunTestBase
     private NodeSpec Worker => Fake.Nodes["w1"].Spec;
 
     [Fact]
-    public async Task A_node_that_is_removed_takes_its_validator_and_identity_with_it()
+    public async Task A_node_that_is_removed_takes_its_validator_with_it_and_leaves_the_identity()
     {
         await UpWithValidatorsAsync();
 
@@ -31,25 +30,10 @@ public sealed class LeavingValidatorTests : RunTestBase
         await RunAsync(leaving);
 
         Assert.Equal(["drain", "reset", "delete-validator", "delete-node"], plan.Actions.Select(action => action.Phase));
-        Assert.Equal("delete its validator: StatefulSet/solana/w1 and Secret/solana/w1-keys", plan.Actions[2].Summary);
-        Assert.Equal("Secret/solana/w1-keys, with the validator's identity", plan.Actions[2].Loss);
-        Assert.Equal(["reset", "delete-validator"], plan.Actions.Where(action => action.DestroysData).Select(action => action.Phase));
-        Assert.Contains("lost unless you have a copy", Assert.Single(plan.Actions[2].Consequences), StringComparison.Ordinal);
-        Assert.Equal(["w2", "w2-keys"], await ObjectNamesAsync());
-    }
-
-    [Theory]
-    [InlineData("apps/v1", "StatefulSet", """{"template": {"spec": {"volumes": [{"secret": {"secretName": "w1-keys"}}]}}}""")]
-    [InlineData("apps/v1", "Deployment", """{"template": {"spec": {"containers": [{"envFrom": [{"secretRef": {"name": "w1-keys"}}]}]}}}""")]
-    [InlineData("v1", "Pod", """{"volumes": [{"projected": {"sources": [{"secret": {"name": "w1-keys"}}]}}]}""")]
-    public async Task An_identity_that_another_workload_uses_too_is_kept(string apiVersion, string kind, string spec)
-    {
-        await UpWithValidatorsAsync();
-        await Fake.ApplyAsync(PolicyJson.Object(apiVersion, kind, "solana", "spare", "spec", JsonNode.Parse(spec)!.AsObject()), Cancel);
-
-        await RunAsync((await PlanAsync(new Departure(Worker) { IsRemoved = true })).Run);
-
-        Assert.Equal(["w1-keys", "w2", "w2-keys"], (await ObjectNamesAsync()).Where(name => name != "spare"));
+        Assert.Equal(["w1-keys", "w2", "w2-keys"], await ObjectNamesAsync());
+        Assert.Equal("delete its validator: StatefulSet/solana/w1", plan.Actions[2].Summary);
+        Assert.Equal(["reset"], plan.Actions.Where(action => action.DestroysData).Select(action => action.Phase));
+        Assert.Equal("the Secret with its identity is kept", Assert.Single(plan.Actions[2].Consequences));
     }
 
     [Fact]
@@ -64,21 +48,6 @@ public sealed class LeavingValidatorTests : RunTestBase
         await RunAsync(leaving);
 
         Assert.Equal(s_all, await ObjectNamesAsync());
-    }
-
-    [Fact]
-    public async Task A_Secret_that_the_plan_called_kept_is_not_deleted()
-    {
-        await UpWithValidatorsAsync();
-        var volumes = JsonNode.Parse("""{"volumes": [{"secret": {"secretName": "w1-keys"}}]}""")!.AsObject();
-        var otherUser = PolicyJson.Object("v1", "Pod", "solana", "spare", "spec", volumes);
-        await Fake.ApplyAsync(otherUser, Cancel);
-        var (leaving, _) = await PlanAsync(new Departure(Worker) { IsRemoved = true });
-        await Fake.DeleteAsync(otherUser.Id, Cancel);
-
-        await RunAsync(leaving);
-
-        Assert.Equal(["w1-keys", "w2", "w2-keys"], await ObjectNamesAsync());
     }
 
     [Fact]

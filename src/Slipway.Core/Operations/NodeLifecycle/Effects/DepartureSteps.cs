@@ -158,9 +158,9 @@ internal sealed class DepartureSteps(
 
             found.Remove(current);
 
-            // The Secret is deleted only if the approved plan named it.
-            var approved = current.Secret == planned.Secret ? current : current with { Secret = null };
-            await effects.EffectAsync(action, () => api.AwaitAsync(token => DeleteAsync(approved, token), cancellationToken));
+            await effects.EffectAsync(action, () =>
+                api.AwaitAsync(token => kubernetes.DeleteAsync(current.StatefulSet, token), cancellationToken)
+            );
         }
 
         if (found is [var other, ..])
@@ -415,19 +415,6 @@ internal sealed class DepartureSteps(
         List<DeployedValidator> found = [];
         await api.AwaitAsync(async token => found = [.. await ValidatorFacts.FindAsync(kubernetes, _node, token)], cancellationToken);
         return found;
-    }
-
-    /// <summary>
-    /// Deletes the validator's Secret and StatefulSet. The Secret goes first, because a resumed run finds it only through the StatefulSet.
-    /// </summary>
-    private async Task DeleteAsync(DeployedValidator validator, CancellationToken cancellationToken)
-    {
-        if (validator.Secret is { } secret)
-        {
-            await kubernetes.DeleteAsync(secret, cancellationToken);
-        }
-
-        await kubernetes.DeleteAsync(validator.StatefulSet, cancellationToken);
     }
 
     /// <summary>What the member list of etcd says about the leaving node.</summary>

@@ -1,16 +1,11 @@
 using System.ComponentModel;
-using System.Text.Json.Nodes;
 using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Validators;
 
 /// <summary>The objects of a <see cref="ValidatorManifest"/> that an operator has applied.</summary>
-/// <param name="Secret">
-/// The Secret with the validator's identity, which may not exist. Null if the Secret may be shared: the pod does not use the default Secret
-/// name, or another workload also references it.
-/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
+public sealed record DeployedValidator(ManifestId StatefulSet)
 {
     /// <summary>True for a voting validator of the spec, which starts with its staked identity only as the recorded holder.</summary>
     internal bool ObeysRecord { get; init; }
@@ -20,31 +15,17 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
     internal bool IsStopped { get; init; }
 
     /// <summary>Finds the validators that are deployed on a node.</summary>
-    /// <param name="workloads">All StatefulSets of the cluster, and whatever else may use a Secret.</param>
-    internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> workloads)
-    {
-        var keys = ValidatorManifest.KeysOf(node);
-        var own = StatefulSetView.Pick(workloads).Where(set => set.Node == node.Name).ToList();
-        var sharing = workloads
-            .Except(own.Select(set => set.Manifest))
-            .Where(other => Names(other.Content["spec"], keys) && !own.Exists(set => IsPodOf(set, other)))
-            .Select(other => other.Id.Namespace)
-            .ToHashSet();
-        return
+    internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> statefulSets) =>
         [
-            .. own.Select(set => new DeployedValidator(
-                set.Id,
-                Names(set.Template.Spec, keys) && !sharing.Contains(set.Id.Namespace)
-                    ? new ManifestId("v1", "Secret", set.Id.Namespace, keys)
-                    : null
-            )
+            .. from set in StatefulSetView.Pick(statefulSets)
+            where set.Node == node.Name
+            select new DeployedValidator(set.Id)
             {
                 ObeysRecord = set.Template.ObeysRecord,
                 Votes = set.VoteAccount is not null,
                 IsStopped = set.IsStoppedOnPurpose,
-            }),
+            },
         ];
-    }
 
     /// <summary>True if the spec, the Node's label or a StatefulSet indicates that the node has a validator.</summary>
     internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<StatefulSetView> sets) =>
@@ -103,22 +84,4 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
                 + "under validators in the spec, 'slipway up' gives it the identity safely";
         return $"{warning}. {newDisk}";
     }
-
-    private static bool IsPodOf(StatefulSetView set, Manifest other) =>
-        other.Id.Namespace == set.Id.Namespace
-        && (other.Content["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner =>
-            (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name
-        );
-
-    /// <summary>
-    /// True if any field has the Secret's name as its value. All fields are searched, because a Secret can be referenced in many ways. A
-    /// false match only prevents the Secret's deletion.
-    /// </summary>
-    private static bool Names(JsonNode? node, string secret) =>
-        node switch
-        {
-            JsonObject map => map.Any(field => Names(field.Value, secret)),
-            JsonArray list => list.Any(item => Names(item, secret)),
-            _ => node?.ToString() == secret,
-        };
 }

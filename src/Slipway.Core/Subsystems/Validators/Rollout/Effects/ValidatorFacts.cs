@@ -10,14 +10,6 @@ internal sealed class ValidatorFacts(
     FactStore latest
 ) : ObjectFacts("validators", api, latest)
 {
-    private static readonly (string ApiVersion, string Kind)[] s_otherWorkloads =
-    [
-        ("v1", "Pod"),
-        ("apps/v1", "Deployment"),
-        ("apps/v1", "DaemonSet"),
-        ("batch/v1", "CronJob"),
-    ];
-
     public static ValidatorFacts For(RunContext run) =>
         new(run.Wanted, run.Kubernetes, PairAccess.For(run), NextPodFactsReader.For(run), KubernetesFacts.For(run), run.Facts);
 
@@ -25,19 +17,7 @@ internal sealed class ValidatorFacts(
         ICluster kubernetes,
         NodeSpec node,
         CancellationToken cancellationToken
-    )
-    {
-        List<Manifest> workloads = [.. await kubernetes.StatefulSetsAsync(cancellationToken)];
-        if (DeployedValidator.Find(node, workloads).Any(validator => validator.Secret is not null))
-        {
-            foreach (var (apiVersion, kind) in s_otherWorkloads)
-            {
-                workloads.AddRange(await kubernetes.ObjectsAsync(apiVersion, kind, cancellationToken));
-            }
-        }
-
-        return DeployedValidator.Find(node, workloads);
-    }
+    ) => DeployedValidator.Find(node, await kubernetes.StatefulSetsAsync(cancellationToken));
 
     protected override async Task ReadAsync(CancellationToken cancellationToken)
     {
