@@ -70,7 +70,7 @@ internal static partial class CiliumCli
                 .WithStandardOutputPipe(output.Pipe)
                 .WithStandardErrorPipe(errors.Pipe)
                 .WithValidation(CommandResultValidation.None)
-                // Cancel with SIGINT, so that the CLI can stop the running test. Its namespaces remain in any case.
+                // Cancel with SIGINT, so that the CLI can stop the running test.
                 .ExecuteAsync(CancellationToken.None, stop.Token);
             return Interpret(result.ExitCode, report, errors.Last is "" ? output.Last : errors.Last);
         }

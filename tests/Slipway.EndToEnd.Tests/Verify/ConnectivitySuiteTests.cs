@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.EndToEnd.Tests.Rehearse;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Testing.Kernel;
 using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Verify;
@@ -61,5 +62,30 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
             var labels = "pod-security.kubernetes.io/enforce=privileged";
             Assert.Contains($"--kubeconfig {cluster.Kubeconfig} --namespace-labels {labels}", asked, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    [Trait("Needs", "kubectl")]
+    public async Task Only_the_namespaces_that_the_suite_has_created_are_deleted()
+    {
+        using var folder = new TemporaryFolder();
+        var kubectl = $"'{Tools.Kubectl}' --kubeconfig '{cluster.Kubeconfig}'";
+        var script = $"#!/bin/bash\n{kubectl} create namespace cilium-test-1\n{kubectl} create namespace of-a-colleague\n{Failing}\n";
+        await File.WriteAllTextAsync(folder.At("cilium"), script, TestContext.Current.CancellationToken);
+        File.SetUnixFileMode(folder.At("cilium"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Programs.Run("bash", "-ec", $"{kubectl} create namespace cilium-test-earlier");
+
+        var variables = new Dictionary<string, string> { ["SLIPWAY_CILIUM"] = folder.At("cilium") };
+        await SlipwayProcess.RunAsync(
+            new SlipwayProcess.Start { Folder = cluster.Folder, Variables = variables },
+            ["verify", "--connectivity-test", "--passive"]
+        );
+
+        var left = Programs.Run(
+            "bash",
+            "-ec",
+            $"{kubectl} get namespaces -o name; {kubectl} delete namespace cilium-test-earlier of-a-colleague"
+        );
+        Assert.DoesNotContain("cilium-test-1", left, StringComparison.Ordinal);
     }
 }

@@ -86,11 +86,15 @@ internal sealed class VerifyCommand : SlipwayCommand
         var provoked = SelectProvoked(context, session.Spec);
         var run = session.ReadOnlyContext();
         var suite = context.Get(_suite)
-            ? await CiliumCli.TestConnectivityAsync(
-                session.Folder.Kubeconfig,
-                CiliumPlanner.IsAudit(run.Wanted.CiliumValues),
-                context.Environment.Variable,
-                line => context.Output.Note($"{line}"),
+            ? await new SuiteNamespaces(run.Kubernetes, session.Time, context.Output.Warn).RunAsync(
+                () =>
+                    CiliumCli.TestConnectivityAsync(
+                        session.Folder.Kubeconfig,
+                        CiliumPlanner.IsAudit(run.Wanted.CiliumValues),
+                        context.Environment.Variable,
+                        line => context.Output.Note($"{line}"),
+                        cancellationToken
+                    ),
                 cancellationToken
             )
             : null;
