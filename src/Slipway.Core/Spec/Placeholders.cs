@@ -28,13 +28,14 @@ internal static partial class Placeholders
 
     public static void CheckDisks(SpecValue root, SpecFindings findings)
     {
-        var marks = root.ItemsOf("nodes").SelectMany(node => new[] { node.Find("install", "serial"), node.Find("install", "wwid") });
+        var disks = root.ItemsOf("nodes").SelectMany(node => (node.Find("disks")?.Entries.Values ?? []).Prepend(node.Find("install")));
+        var marks = disks.SelectMany(disk => new[] { disk?.Find("serial"), disk?.Find("wwid") });
         foreach (var mark in marks.OfType<SpecValue>().Where(mark => mark.Text == Disk || Variables(mark.Text).Any()))
         {
             findings.Error(
                 mark,
                 $"'{mark.Text}' is a placeholder that 'slipway import' left",
-                "the serial number or WWID of the install disk",
+                "the serial number or WWID of the disk",
                 "'talosctl get disks' shows them"
             );
         }

@@ -41,6 +41,11 @@ public static class ClusterImport
             output.Note(reason);
         }
 
+        foreach (var proposal in draft.DescribeProposedDisks())
+        {
+            output.NotePlaceholder(proposal);
+        }
+
         if (cluster.NeedsNewCilium)
         {
             var masquerade = draft.Draft.Masquerade.ToString().ToLowerInvariant();

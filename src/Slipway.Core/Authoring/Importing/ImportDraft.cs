@@ -26,6 +26,14 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
 
     public YamlNode Root => field ??= YamlText.Load("draft", SpecWriter.Write(Draft), new List<Diagnostic>())[0];
 
+    /// <summary>Describes the data disks that the operator must confirm.</summary>
+    public IEnumerable<string> DescribeProposedDisks() =>
+        from node in choices.Validator is null ? [] : cluster.Nodes.Zip(Root.FindPath("nodes").Maps())
+        from volume in (node.Second.Find("disks") as YamlMappingNode)?.Children.AsEnumerable() ?? []
+        let mark = ((YamlMappingNode)volume.Value).Children.First()
+        select $"{node.First.Name}: choose the disk for disks.{volume.Key}, which 'slipway up' formats. The disk with {mark.Key}: "
+            + $"{mark.Value} looks empty, but a workload may use it as a raw device";
+
     /// <summary>
     /// Adds the settings from the 'import' options to the spec of the running cluster. Call this after generating the config patches, or
     /// the patches would undo these settings.
@@ -84,7 +92,7 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
         foreach (var (_, stanza, drafted) in PairNodes(spec))
         {
             stanza.Put("profile", drafted.Find("profile")?.Copy());
-            stanza.Put("disks", drafted.Find("disks")?.Copy());
+            stanza.Put("disks", LeaveOpen(drafted.Find("disks")));
             if (drafted.Find("profile") is not null)
             {
                 AddNicSettings(stanza, drafted);
@@ -108,6 +116,14 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
             Copy(spec, "policies", "gossip");
         }
     }
+
+    /// <summary>Replaces each proposed disk with a placeholder.</summary>
+    private static YamlMappingNode? LeaveOpen(YamlNode? disks) =>
+        disks is YamlMappingNode volumes
+            ? YamlBuilder.Map([.. volumes.Children.Keys.Select(name => (name.KeyText(), (YamlNode?)CreatePlaceholder()))])
+            : null;
+
+    private static YamlMappingNode CreatePlaceholder() => YamlBuilder.Map(("serial", YamlBuilder.Text(Placeholders.Disk)));
 
     /// <summary>Adds packet steering for a NIC with one queue, and the extensions with the NIC's firmware.</summary>
     private static void AddNicSettings(YamlMappingNode stanza, YamlMappingNode drafted)

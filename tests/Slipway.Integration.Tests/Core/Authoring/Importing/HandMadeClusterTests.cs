@@ -88,7 +88,12 @@ public sealed class HandMadeClusterTests
         await cluster.SlipwayAsync(ExitCodes.Ok, [.. import, "--vote-account", Account, "--", "--no-port-check"]);
 
         var text = await File.ReadAllTextAsync(cluster["validator/cluster.yaml"], Cancel);
-        var spec = SpecReader.ReadForInstallers(Spec, text).Spec!;
+        Assert.Contains(SpecReader.Read(Spec, text).Findings, finding => finding.Message.Contains("placeholder", StringComparison.Ordinal));
+
+        // The import only proposes the data disks, because a workload may use one that looks empty.
+        var proposed = new Queue<string>(Regex.Matches(text, @"with (\w+: [^\s,]+) looks").Select(match => match.Groups[1].Value));
+        var spec = SpecReader.ReadForInstallers(Spec, Regex.Replace(text, "serial: CHANGE-ME", _ => proposed.Dequeue())).Spec!;
+        Assert.Empty(proposed);
         Assert.Equal(spec.Workers.Select(node => node.Name), Assert.Single(spec.Validators).Nodes);
         Assert.All(spec.Workers, node => Assert.Contains("ledger", node.Disks.Keys));
         Assert.Contains("--no-port-check", text, StringComparison.Ordinal);
