@@ -9,6 +9,7 @@ using Slipway.Cli.Commands;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 using Slipway.Core.Secrets;
 using Slipway.Kubernetes;
 using Slipway.MachineConfig.Diagnostics;
@@ -106,9 +107,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
     {
         var text = content.Text() ?? ConfigWriter.WriteFlow(content);
         var isBinary = content.Tag == "tag:yaml.org,2002:binary" && Base64.IsValid(text);
-        var bytes = isBinary ? Convert.FromBase64String(text) : Encoding.UTF8.GetBytes(text);
-        using var reader = new StreamReader(new MemoryStream(bytes), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
-        return reader.ReadToEnd();
+        return isBinary ? RegularFile.Decode(Convert.FromBase64String(text)) : text.TrimStart('\uFEFF');
     }
 
     private static YamlNode? FindWrapped(IReadOnlyList<YamlNode> documents) =>
@@ -151,17 +150,39 @@ internal sealed partial class Sops(Func<string, string?> variable)
                 Hint = Install,
             };
         using var limit = new CancellationTokenSource(s_timeout);
+        var text = new StringBuilder();
+        var isTooLong = false;
+        var output = new ProgramOutput(
+            line => text.Append(line).Append('\n'),
+            () =>
+            {
+                isTooLong = true;
+                limit.Cancel();
+            }
+        );
         try
         {
-            return CliWrap
+            var result = CliWrap
                 .Cli.Wrap(program)
                 .WithArguments([.. arguments, "/dev/stdin"])
                 .WithWorkingDirectory(folder ?? ".")
                 .WithStandardInputPipe(PipeSource.FromBytes(Encoding.UTF8.GetBytes(input)))
                 .WithValidation(CommandResultValidation.None)
-                .ExecuteBufferedAsync(Encoding.UTF8, limit.Token)
+                .WithStandardOutputPipe(output.Pipe)
+                .ExecuteAsync(limit.Token)
                 .GetAwaiter()
                 .GetResult();
+
+            // The program may have ended before it could be stopped.
+            limit.Token.ThrowIfCancellationRequested();
+            return new(result.ExitCode, result.StartTime, result.ExitTime, text.ToString(), standardError: "");
+        }
+        catch (OperationCanceledException) when (isTooLong)
+        {
+            throw new SlipwayException(FailureReason.BadInput, $"sops printed more than {ProgramOutput.Most:N0} characters for {file}")
+            {
+                Hint = "is this the right file?",
+            };
         }
         catch (Win32Exception error)
         {

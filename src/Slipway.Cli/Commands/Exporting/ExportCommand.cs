@@ -4,6 +4,7 @@ using Slipway.Cli.Commands.Importing;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 using Slipway.Core.Importing;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -58,6 +59,11 @@ internal sealed class ExportCommand : SlipwayCommand
         var script = new ExportScript(cluster, export).Write();
         export.Add(ExportFiles.Script, $"#!/usr/bin/env bash\n{script}");
         export.Write();
+        if (cluster.Running is null && !File.Exists(cluster.Desired.SecretsPath))
+        {
+            // The script creates this file.
+            GitIgnore.TryAdd(cluster.Desired.SecretsPath);
+        }
 
         var notes = cluster.Notes.Concat(export.Notes).ToList();
         context.Output.Text("Export", new Result(folder, export.Paths, script, notes), () => script);

@@ -153,6 +153,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     private UserVariables ReadVariables(List<Diagnostic> findings)
     {
         var files = new List<IReadOnlyDictionary<string, Variable>>();
+        var earlier = findings.Count;
         foreach (var file in spec.VariableFiles.Select(named => folder.Read(named.Path, named.Line, findings)).OfType<PatchSource>())
         {
             var variables = UserVariables.ReadFile(file, findings);
@@ -163,7 +164,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             }
         }
 
-        return UserVariables.Create(spec, files);
+        return UserVariables.Create(spec, files, hasAllFiles: findings.Skip(earlier).All(finding => finding.Severity != Severity.Error));
     }
 
     /// <summary>

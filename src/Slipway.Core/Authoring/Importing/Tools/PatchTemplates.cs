@@ -113,7 +113,7 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         var copy = imported.Files[path].Reveal();
         var own = template.NodeValues.Concat(template.SharedValues).DistinctBy(value => value.Key).ToDictionary();
         var variables = UserVariables.Merge([.. _files.Select(file => file.Variables), ToVariables(own)]);
-        var rendered = Parse(UserVariables.Fill(new PatchSource(template.Source, template.Text), variables).Text);
+        var rendered = Parse(UserVariables.Fill(new PatchSource(template.Source, template.Text), variables, []).Text);
         return rendered.Count > 0 && rendered.SequenceEqual(Parse(copy), NodeComparer.Instance) && !MayBeSecret(own.Values, copy);
     }
 

@@ -53,7 +53,9 @@ internal sealed partial class TalhelperVariables
                 }
             }
 
-            findings.ForEach(finding => draft.Output.Note($"{finding.Message}, so its variables have no values here"));
+            findings.ForEach(finding =>
+                draft.Output.Note($"{file}:{finding.Line}: {finding.Message}, so its variables have no values here")
+            );
         }
     }
 

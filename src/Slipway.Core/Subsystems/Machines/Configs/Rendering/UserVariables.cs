@@ -1,4 +1,5 @@
 using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
@@ -8,14 +9,17 @@ namespace Slipway.Core.Configs.Rendering;
 /// <param name="known">The names of all variables that any node has.</param>
 internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared, IReadOnlySet<string> known)
 {
+    /// <summary>False if a file of variables has errors. It may define any name, so no name is reported as missing.</summary>
+    public bool HasAllFiles { get; private init; }
+
     /// <summary>
     /// Collects the spec's variables. Variables set in the spec override those from variable files, and a later file overrides an earlier
     /// one.
     /// </summary>
-    public static UserVariables Create(ClusterSpec spec, IEnumerable<IReadOnlyDictionary<string, Variable>> files)
+    public static UserVariables Create(ClusterSpec spec, IEnumerable<IReadOnlyDictionary<string, Variable>> files, bool hasAllFiles)
     {
         var shared = Merge([.. files, spec.Variables]);
-        return new(shared, shared.Keys.Union(spec.Nodes.SelectMany(node => node.Variables.Keys)).ToHashSet());
+        return new(shared, shared.Keys.Union(spec.Nodes.SelectMany(node => node.Variables.Keys)).ToHashSet()) { HasAllFiles = hasAllFiles };
     }
 
     public static Dictionary<string, Variable> Merge(IEnumerable<IReadOnlyDictionary<string, Variable>> layers)
@@ -29,29 +33,40 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         return merged;
     }
 
-    /// <summary>Reads a file of variables. No finding quotes its content, which may be secret.</summary>
+    /// <summary>Reads a file of variables. No finding quotes a value, which may be secret.</summary>
     public static IReadOnlyDictionary<string, Variable> ReadFile(PatchSource file, ICollection<Diagnostic> findings)
     {
         const string Expected = "lines of the form 'NAME: value', with text, a number or a boolean as the value";
         var variables = new Dictionary<string, Variable>(StringComparer.Ordinal);
         var errors = new List<Diagnostic>();
         var roots = MachineConfigText.Roots(file.Name, file.Text, errors);
-        if (errors.Count > 0 || roots is not ([] or [YamlMappingNode]))
+        if (errors.Count > 0)
         {
-            var line = errors.FirstOrDefault()?.Line ?? 0;
-            findings.Add(Diagnostic.AtLine(file.Name, line, 1, "this is not a file of variables", Expected));
+            errors.ForEach(error => findings.Add(HideAliasName(file, error)));
+            return variables;
+        }
+
+        if (roots is not ([] or [YamlMappingNode]))
+        {
+            findings.Add(Diagnostic.At(file.Name, roots[^1], "", "this is not a single mapping of names to values", Expected));
             return variables;
         }
 
         foreach (var (key, value) in roots.OfType<YamlMappingNode>().SelectMany(root => root.Children))
         {
-            if (value is YamlScalarNode scalar && !scalar.IsNil() && Variable.IsName(key.KeyText()))
+            var name = key.KeyText();
+            if (!Variable.IsName(name))
             {
-                variables[key.KeyText()] = Variable.Read(scalar);
+                const string Allowed = "letters, digits and underscores, with no digit first";
+                findings.Add(Diagnostic.At(file.Name, key, "", "this is not a valid name for a variable", Allowed));
+            }
+            else if (value is YamlScalarNode scalar && !scalar.IsNil())
+            {
+                variables[name] = Variable.Read(scalar);
             }
             else
             {
-                findings.Add(Diagnostic.At(file.Name, key, "", "this entry is not a variable with a value", Expected));
+                findings.Add(Diagnostic.At(file.Name, key, "", $"the variable {name} has no single value", Expected));
             }
         }
 
@@ -59,9 +74,10 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
     }
 
     /// <summary>
-    /// Returns the patch with the variables substituted. Returns the same object if the patch uses no variable or is not valid YAML.
+    /// Returns the patch with the variables substituted. Returns the same object if the patch uses no variable, is not valid YAML, or would
+    /// become too large.
     /// </summary>
-    public static PatchSource Fill(PatchSource patch, IReadOnlyDictionary<string, Variable> variables)
+    public static PatchSource Fill(PatchSource patch, IReadOnlyDictionary<string, Variable> variables, ICollection<Diagnostic> findings)
     {
         var used = variables
             .Where(variable => patch.Text.Contains($"${{{variable.Key}}}", StringComparison.Ordinal))
@@ -70,6 +86,14 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         var roots = used.Count == 0 ? [] : MachineConfigText.Roots(patch.Name, patch.Text, errors);
         if (roots.Count == 0 || errors.Count > 0)
         {
+            return patch;
+        }
+
+        var added = ListReferences(roots).Sum(reference => (long)(variables.GetValueOrDefault(reference.Name)?.Text.Length ?? 0));
+        if (added > YamlLimits.Default.Characters)
+        {
+            var message = $"its variables add {added:N0} characters";
+            findings.Add(Diagnostic.ForFile(patch.Name, message, $"at most {YamlLimits.Default.Characters:N0}"));
             return patch;
         }
 
@@ -88,13 +112,27 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         }
 
         var variables = Merge([shared, node.Variables]);
-        foreach (var finding in patches.SelectMany(patch => FindUnset(patch, variables, node)).Where(one => !findings.Contains(one)))
+        List<Diagnostic> found = HasAllFiles ? [.. patches.SelectMany(patch => FindUnset(patch, variables, node))] : [];
+        List<PatchSource> filled = [.. patches.Select(patch => Fill(patch, variables, found))];
+        foreach (var finding in found.Where(one => !findings.Contains(one)))
         {
             findings.Add(finding);
         }
 
-        return [.. patches.Select(patch => Fill(patch, variables))];
+        return filled;
     }
+
+    /// <summary>A value that begins with '*' is an alias to YAML, and the parser's finding would quote it.</summary>
+    private static Diagnostic HideAliasName(PatchSource file, Diagnostic error) =>
+        file.Text.Split('\n').ElementAtOrDefault(error.Line - 1)?.ElementAtOrDefault(error.Column - 1) == '*'
+            ? Diagnostic.AtLine(file.Name, error.Line, error.Column, "a value begins with '*'", hint: "put the value in quotes")
+            : error;
+
+    /// <summary>Lists a reference once for each alias that leads to it.</summary>
+    private static IEnumerable<(YamlScalarNode Scalar, string Name)> ListReferences(IEnumerable<YamlNode> roots) =>
+        from scalar in roots.SelectMany(root => root.AllNodes).OfType<YamlScalarNode>()
+        from name in Substitution.ListNames(scalar.Value ?? "")
+        select (scalar, name);
 
     private IEnumerable<Diagnostic> FindUnset(PatchSource patch, Dictionary<string, Variable> variables, NodeSpec node)
     {
@@ -104,12 +142,7 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         }
 
         var roots = MachineConfigText.Roots(patch.Name, patch.Text, new List<Diagnostic>());
-        var references =
-            from scalar in roots.SelectMany(root => root.AllNodes).OfType<YamlScalarNode>()
-            from name in Substitution.ListNames(scalar.Value ?? "")
-            where !variables.ContainsKey(name)
-            select (scalar, name);
-        foreach (var (scalar, name) in references)
+        foreach (var (scalar, name) in ListReferences(roots).Where(reference => !variables.ContainsKey(reference.Name)))
         {
             if (known.Contains(name))
             {

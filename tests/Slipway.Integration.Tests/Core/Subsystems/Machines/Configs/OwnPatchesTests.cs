@@ -89,6 +89,8 @@ public sealed class OwnPatchesTests : IDisposable
     [InlineData("- hunter2hunter2")]
     [InlineData("a: [hunter2hunter2]")]
     [InlineData("a: \"hunter2hunter2")]
+    [InlineData("a: *hunter2hunter2")]
+    [InlineData("a:hunter2hunter2\nb: c")]
     public async Task A_broken_file_of_variables_is_reported_without_its_content(string content)
     {
         File.WriteAllText(_folder["values.yaml"], content);
@@ -98,6 +100,61 @@ public sealed class OwnPatchesTests : IDisposable
 
         Assert.Contains("values.yaml", said, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("zone: fra\n\track: 7\n", "values.yaml:2:.*tab")]
+    [InlineData("zone: fra\nzone: ams\n", "values.yaml:2:.*twice")]
+    [InlineData("zone: fra\nrack-id: 7\n", "values.yaml:2:.*underscores")]
+    [InlineData("zone: fra\nrack: [7]\n", "values.yaml:2:.*rack has no single value")]
+    [InlineData("zone: fra\nrack: *7\n", "values.yaml:2:.*quotes")]
+    public async Task An_error_in_a_file_of_variables_names_its_line_and_cause(string content, string expected)
+    {
+        File.WriteAllText(_folder["values.yaml"], content);
+        WriteSpec("variables: {other: x}\nvariableFiles: [values.yaml]", "machine: {env: {A: '${zone}', B: '${rack}'}}");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Matches(expected, said);
+        Assert.DoesNotContain("is not a variable of the spec", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("${a}${a}")]
+    [InlineData("*big")]
+    public async Task A_patch_is_refused_before_its_variables_make_it_too_large(string use)
+    {
+        File.WriteAllText(_folder["values.yaml"], $"a: {new string('x', 1_000_000)}\n");
+        var uses = string.Concat(Enumerable.Repeat($"  - {use}\n", 2_000));
+        WriteSpec("variableFiles: [values.yaml]", $"machine:\n  certSANs:\n  - &big ${{a}}\n{uses}");
+
+        Assert.Contains("patch.yaml: error: its variables add", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Endless_output_of_sops_is_refused()
+    {
+        _environment["SLIPWAY_SOPS"] = _folder["sops"];
+        File.WriteAllText(_folder["sops"], "#!/bin/sh\nexec yes 'a: b'\n");
+        File.SetUnixFileMode(_folder["sops"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        const string Ciphertext = "ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]";
+        File.WriteAllText(_folder["values.yaml"], $"a: {Ciphertext}\nsops:\n    mac: {Ciphertext}\n    version: 3.10.0\n");
+        WriteSpec("variableFiles: [values.yaml]", "machine: {env: {A: b}}");
+
+        Assert.Contains("sops printed more than", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_export_keeps_the_secrets_that_its_script_creates_out_of_Git()
+    {
+        WriteSpec("", "machine: {env: {A: b}}");
+
+        File.Delete(_folder["secrets.yaml"]);
+        File.Delete(_folder[".gitignore"]);
+
+        await RunAsync(ExitCodes.Ok, "export");
+
+        Assert.Contains(File.ReadAllLines(_folder[".gitignore"]), line => line.EndsWith("secrets.yaml", StringComparison.Ordinal));
     }
 
     [Fact]
