@@ -169,6 +169,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
                 .WithStandardInputPipe(PipeSource.FromBytes(Encoding.UTF8.GetBytes(input)))
                 .WithValidation(CommandResultValidation.None)
                 .WithStandardOutputPipe(output.Pipe)
+                // Without a reader, a message would end sops with SIGPIPE.
+                .WithStandardErrorPipe(PipeTarget.ToStream(Stream.Null))
                 .ExecuteAsync(limit.Token)
                 .GetAwaiter()
                 .GetResult();
