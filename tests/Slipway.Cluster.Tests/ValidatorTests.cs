@@ -121,7 +121,7 @@ public sealed class ValidatorTests(RealCluster cluster)
 
         Assert.DoesNotContain("cordon", kept.Out, StringComparison.Ordinal);
         Assert.Contains("the validator of w2 is kept", kept.Out + kept.Error, StringComparison.Ordinal);
-        Assert.Contains("StatefulSet/leaving/w2 and Secret/leaving/w2-keys", removed.Out + removed.Error, StringComparison.Ordinal);
+        Assert.Contains("delete its validator: StatefulSet/leaving/w2", removed.Out + removed.Error, StringComparison.Ordinal);
         Assert.Equal("node/cp1\nnode/w1", await cluster.KubectlAsync("get nodes -o name"));
         var rest = spec[..spec.IndexOf("- name: w2\n", StringComparison.Ordinal)];
         Assert.Equal(rest, await File.ReadAllTextAsync(cluster.Folder.At("cluster.yaml"), Cancel));
@@ -139,7 +139,7 @@ public sealed class ValidatorTests(RealCluster cluster)
         await cluster.UpAsync();
 
         Assert.Equal("node/cp1\nnode/w1\nnode/w2", await cluster.KubectlAsync("get nodes -o name"));
-        Assert.Equal("", await cluster.KubectlAsync($"get -n {ns} statefulsets,secrets,pods -o name"));
+        Assert.Equal("secret/w2-keys", await cluster.KubectlAsync($"get -n {ns} statefulsets,secrets,pods -o name"));
     }
 
     private async Task<string> ManifestAsync(string node, params string[] more) =>
