@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Rehearse;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Testing.Kernel;
@@ -62,6 +63,16 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
             var labels = "pod-security.kubernetes.io/enforce=privileged";
             Assert.Contains($"--kubeconfig {cluster.Kubeconfig} --namespace-labels {labels}", asked, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task The_report_is_printed_while_the_Kubernetes_API_is_down()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, TestContext.Current.CancellationToken);
+
+        var run = await lab.SlipwayAsync("verify", "--connectivity-test", "--passive", "-o", "json");
+
+        Assert.Contains("connectivity.suite", run.Out, StringComparison.Ordinal);
     }
 
     [Fact]

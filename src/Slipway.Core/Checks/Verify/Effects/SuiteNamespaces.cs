@@ -10,7 +10,16 @@ internal sealed class SuiteNamespaces(ICluster kubernetes, TimeProvider time, Ac
     /// <summary>Runs the tests, and deletes their new namespaces even after a failure or an interruption.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> test, CancellationToken cancellationToken)
     {
-        var before = await ListAsync(cancellationToken);
+        List<ManifestId> before;
+        try
+        {
+            before = await ListAsync(cancellationToken);
+        }
+        catch (SlipwayException error)
+        {
+            Warn(error);
+            return await test();
+        }
         try
         {
             return await test();
@@ -33,9 +42,12 @@ internal sealed class SuiteNamespaces(ICluster kubernetes, TimeProvider time, Ac
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            warn($"could not delete the new {Prefix}-* namespaces; 'kubectl get namespaces' lists them: {error.Message}");
+            Warn(error);
         }
     }
+
+    private void Warn(Exception error) =>
+        warn($"cannot delete new {Prefix}-* namespaces; 'kubectl get namespaces' lists them: {error.Message}");
 
     private async Task<List<ManifestId>> ListAsync(CancellationToken cancellationToken) =>
         [
