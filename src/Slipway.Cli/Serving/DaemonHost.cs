@@ -22,6 +22,9 @@ internal sealed record DaemonSettings
 {
     public required IPEndPoint Listen { get; init; }
 
+    /// <summary>True if other machines may read the status page.</summary>
+    public bool HasPublicPage { get; init; }
+
     /// <summary>The time between two checks of the cluster.</summary>
     public required TimeSpan Interval { get; init; }
 
@@ -145,9 +148,31 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
         host.MapGet("/readyz", () =>
             watcher.Problem is { } problem ? Results.Text(problem, statusCode: StatusCodes.Status503ServiceUnavailable) : Results.Text("ok")
         );
-        host.MapGet("/", CreateInstance<StatusEndpoint>(host.Services, _commands).AnswerAsync);
+        var page = CreateInstance<StatusEndpoint>(host.Services, _commands);
+        host.MapGet("/", http => settings.HasPublicPage || IsLocal(http) ? page.AnswerAsync(http) : RefusePageAsync(http));
         host.MapMetrics(registry: _metrics.Registry);
     }
+
+    /// <summary>
+    /// True for a request from this machine, which includes SSH tunnels and 'kubectl port-forward'. A DNS name in the request means that a
+    /// proxy forwards it, or that a website has pointed its own name at the loopback address.
+    /// </summary>
+    private static bool IsLocal(HttpContext http)
+    {
+        var name = http.Request.Host.Host;
+        return http.Connection.RemoteIpAddress is { } client
+            && IPAddress.IsLoopback(client.IsIPv4MappedToIPv6 ? client.MapToIPv4() : client)
+            && (name == "localhost" || IPAddress.TryParse(name, out _));
+    }
+
+    private static Task RefusePageAsync(HttpContext http) =>
+        Results
+            .Text(
+                "The status page is served only to localhost. Use an SSH tunnel or 'kubectl port-forward', "
+                    + "or start the daemon with --public-page.\n",
+                statusCode: StatusCodes.Status403Forbidden
+            )
+            .ExecuteAsync(http);
 
     /// <summary>Registers a hosted service that other services can also resolve.</summary>
     private static void AddService<T>(IServiceCollection services, Func<IServiceProvider, T> create)

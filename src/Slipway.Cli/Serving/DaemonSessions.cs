@@ -32,7 +32,13 @@ internal sealed class DaemonSessions(CommandContext context, string? serviceAcco
     {
         try
         {
-            return serviceAccounts is null ? context.Environment.Sessions(input) : ClusterSession.LoadWithoutKeys(input, serviceAccounts);
+            var session = serviceAccounts is null
+                ? context.Environment.Sessions(input)
+                : ClusterSession.LoadWithoutKeys(input, serviceAccounts);
+
+            // The refusals that these errors cause appear on the status page and in notifications.
+            var faults = session.Desired.Faults.Select(fault => WithoutText(fault) with { Stops = fault.Stops, SentText = fault.SentText });
+            return session with { Desired = session.Desired with { Faults = [.. faults] } };
         }
         catch (BadInputException error) when (!mayQuote)
         {

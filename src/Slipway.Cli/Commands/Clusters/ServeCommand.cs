@@ -20,6 +20,11 @@ internal sealed class ServeCommand : SlipwayCommand
         DefaultValueFactory = _ => "127.0.0.1:9469",
     };
 
+    private readonly Option<bool> _publicPage = new("--public-page")
+    {
+        Description = "serve the status page, which has no login, to everyone who can reach --listen instead of only to localhost",
+    };
+
     private readonly Option<TimeSpan?> _interval = DurationOption.Named(
         "--interval",
         "time between periodic checks; a change in the cluster triggers a check earlier (default 10m)",
@@ -68,7 +73,7 @@ internal sealed class ServeCommand : SlipwayCommand
                 );
             }
         });
-        Options.Add(_listen);
+        AddOptions(_listen, _publicPage);
         AddOptions([_interval, _lease, _runsOn, _serviceAccounts, .. _failover.Fence.All, _failover.WebhookFile, .. _check.Program.All]);
         Subcommands.Add(new ServeManifestCommand());
     }
@@ -89,6 +94,7 @@ internal sealed class ServeCommand : SlipwayCommand
             Fence = _failover.ReadFence(context),
             WebhookUrl = await _failover.ReadWebhookAsync(context, cancellationToken),
             Listen = ParseListen(context.Get(_listen)!)!,
+            HasPublicPage = context.Get(_publicPage),
             Interval = context.Get(_interval) ?? TimeSpan.FromMinutes(10),
         };
         ThrowIfTaken(settings.Listen);
