@@ -117,7 +117,7 @@ public sealed class ValidatorTests(RealCluster cluster)
         var spec = await File.ReadAllTextAsync(cluster.Folder.At("cluster.yaml"), Cancel);
 
         var kept = await cluster.MustAsync("reprovision", "w2", "--no-drain", "--dry-run");
-        var removed = await cluster.MustAsync("node", "remove", "w2", "--yes");
+        var removed = await cluster.MustAsync("node", "remove", "w2", "--reboot", "--yes");
 
         Assert.DoesNotContain("cordon", kept.Out, StringComparison.Ordinal);
         Assert.Contains("the validator of w2 is kept", kept.Out + kept.Error, StringComparison.Ordinal);

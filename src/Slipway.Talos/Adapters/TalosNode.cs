@@ -172,12 +172,14 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             cancellationToken
         );
 
-    public Task WipeDataAsync(CancellationToken cancellationToken) => WipeAsync([], cancellationToken);
+    public Task WipeDataAsync(CancellationToken cancellationToken) => WipeAsync([], reboot: true, cancellationToken);
 
     public Task RollbackAsync(CancellationToken cancellationToken) =>
         OrderAsync(connection => new LifecycleApi(connection).RollbackAsync(cancellationToken), cancellationToken);
 
-    public Task ResetAsync(CancellationToken cancellationToken) => WipeAsync(["STATE"], cancellationToken);
+    public Task ResetAsync(CancellationToken cancellationToken) => WipeAsync(["STATE"], reboot: true, cancellationToken);
+
+    public Task ResetAndPowerOffAsync(CancellationToken cancellationToken) => WipeAsync(["STATE"], reboot: false, cancellationToken);
 
     public async Task SetNetworkKeyAsync(string? value, CancellationToken cancellationToken)
     {
@@ -200,7 +202,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
     }
 
     /// <param name="others">Labels of partitions to wipe in addition to the data partitions.</param>
-    private Task<string> WipeAsync(IReadOnlyList<string> others, CancellationToken cancellationToken) =>
+    private Task<string> WipeAsync(IReadOnlyList<string> others, bool reboot, CancellationToken cancellationToken) =>
         CallAsync(
             maintenance: false,
             async connection =>
@@ -210,7 +212,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                     new ResetOptions
                     {
                         Graceful = false,
-                        Reboot = true,
+                        Reboot = reboot,
                         Partitions = [.. others, .. data],
                     },
                     cancellationToken

@@ -42,6 +42,9 @@ public sealed class KillInLeavingTests
             async () =>
             {
                 await File.WriteAllTextAsync(path, text, Cancel);
+                await lab.PassAsync(TimeSpan.FromMinutes(1), Cancel);
+                Assert.True(lab.Host.Machines[2].IsOff);
+                lab.Host.Machines[2].PowerOn();
                 var up = await lab.UpAsync();
                 Assert.True(up.ExitCode == 0, up.Error);
             },

@@ -23,6 +23,7 @@ public sealed class RemoveTests
             entry.Kind is LedgerKind.Rebooted or LedgerKind.Upgraded && entry.Node != "w3"
         );
         Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+        Assert.True(lab.Host.Machines[3].IsOff);
         Assert.Contains(lab.Host.Ledger.Skip(before), entry => entry is { Kind: LedgerKind.Upgraded, Node: "w1" });
     }
 

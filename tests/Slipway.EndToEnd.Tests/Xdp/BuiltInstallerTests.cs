@@ -87,7 +87,7 @@ public sealed class BuiltInstallerTests
                 ]
         )
         {
-            await SucceedAsync(lab.SlipwayAsync("node", "remove", "w2", "--yes"));
+            await SucceedAsync(lab.SlipwayAsync("node", "remove", "w2", "--reboot", "--yes"));
             await AwaitMaintenanceAsync(lab);
             await SucceedAsync(lab.SlipwayAsync(["node", "add", $"{lab.Host.Nodes[^1].Address}", "--name", "w2", .. profile]));
             var upgrades = lab.Count(LedgerKind.Upgraded);
@@ -102,7 +102,7 @@ public sealed class BuiltInstallerTests
     public async Task A_wiped_validator_replaces_a_control_plane()
     {
         await using var lab = await StartWithFilterAsync(3);
-        await SucceedAsync(lab.SlipwayAsync("node", "remove", "w2", "--yes"));
+        await SucceedAsync(lab.SlipwayAsync("node", "remove", "w2", "--reboot", "--yes"));
         lab.Host.Machines[1].Shutdown();
         await lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
         await AwaitMaintenanceAsync(lab);

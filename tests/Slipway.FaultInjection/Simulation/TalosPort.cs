@@ -76,6 +76,17 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, InvariantCheck
     public Task ResetAsync(CancellationToken cancellationToken) =>
         HitAsync(Hit.Reset, machine => machine.Reset(wholeDisk: false), cancellationToken);
 
+    public Task ResetAndPowerOffAsync(CancellationToken cancellationToken) =>
+        HitAsync(
+            Hit.Reset,
+            machine =>
+            {
+                machine.Reset(wholeDisk: false);
+                machine.SwitchOff();
+            },
+            cancellationToken
+        );
+
     public Task<PulledImage> PullAsync(string image, Action<string> progress, CancellationToken cancellationToken) =>
         AskAsync(_ => new PulledImage(image, DoesTheRest: false), cancellationToken);
 

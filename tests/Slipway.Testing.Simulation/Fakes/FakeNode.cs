@@ -496,6 +496,13 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return Answer();
     }
 
+    public Task ResetAndPowerOffAsync(CancellationToken cancellationToken)
+    {
+        var reply = ResetAsync(cancellationToken);
+        _backAt = DateTimeOffset.MaxValue;
+        return reply;
+    }
+
     /// <summary>Of calls that take it or its kubelet down: it does, and nobody hears that it will.</summary>
     public int RepliesToLose { get; set; }
 

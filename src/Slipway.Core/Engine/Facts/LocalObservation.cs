@@ -46,6 +46,9 @@ public sealed record LocalObservation
     /// <summary>The nodes that a run has wiped for a reinstall that has not finished.</summary>
     public IReadOnlySet<string> Wiped { get; init; } = new HashSet<string>();
 
+    /// <summary>For each node that a removal has powered off, the ID of its last boot.</summary>
+    internal IReadOnlyDictionary<string, string> PoweredOff { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The targets of a recent run that is still running or did not succeed. Nodes among them may be rebooting.</summary>
     internal IReadOnlySet<string> InProgress { get; init; } = new HashSet<string>();
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Leaving;
 
@@ -10,6 +11,10 @@ namespace Slipway.Core.Leaving;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResetRecord(string? Fingerprint, DateTimeOffset? Wiped)
 {
+    /// <summary>The ID of the machine's last boot, if it has accepted the request to wipe itself and power off.</summary>
+    [JsonInclude]
+    internal string? PoweredOffBoot { get; init; }
+
     /// <summary>
     /// Returns the spec without the fingerprints of workers that Slipway has reset. Such a machine is then identified like any new worker:
     /// by its UUID, MAC and serial number. A control plane receives all keys, so its new fingerprint always has to be confirmed.

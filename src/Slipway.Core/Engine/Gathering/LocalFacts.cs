@@ -43,6 +43,7 @@ internal sealed partial class LocalFacts(
             Archives = InstallerArchives.Observe(desired.Spec, desired.ActiveNodes),
             Upgraded = new UpgradeFile(folder).Read(),
             Wiped = new ResetFile(folder).FindUnfinished(time.GetUtcNow()),
+            PoweredOff = new ResetFile(folder).FindPoweredOff(),
             InProgress = JournalReader.FindTargetsInProgress(folder, journal.Folder, time.GetUtcNow(), options.UpgradeTimeout),
         };
     }

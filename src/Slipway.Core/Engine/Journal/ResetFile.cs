@@ -29,13 +29,22 @@ public sealed class ResetFile(StateFolder folder)
             foreach (var node in nodes)
             {
                 var former = records.GetValueOrDefault(node.Name);
-                records[node.Name] = new ResetRecord(node.MaintenanceFingerprint ?? former?.Fingerprint, former?.Wiped);
+                records[node.Name] = new ResetRecord(node.MaintenanceFingerprint ?? former?.Fingerprint, former?.Wiped)
+                {
+                    PoweredOffBoot = former?.PoweredOffBoot,
+                };
             }
         });
 
     /// <param name="wiped">When the machine was observed to be blank; null once it has been reinstalled.</param>
     public void Note(string node, DateTimeOffset? wiped) =>
         Change(records => records[node] = new ResetRecord(records.GetValueOrDefault(node)?.Fingerprint, wiped));
+
+    internal void NotePowerOff(string node, string? boot) =>
+        Change(records => records[node] = (records.GetValueOrDefault(node) ?? new(null, null)) with { PoweredOffBoot = boot });
+
+    internal Dictionary<string, string> FindPoweredOff() =>
+        Read().Where(pair => pair.Value.PoweredOffBoot is not null).ToDictionary(pair => pair.Key, pair => pair.Value.PoweredOffBoot!);
 
     private void Change(Action<SortedDictionary<string, ResetRecord>> change) =>
         NodeRecords.Change(folder.ResetRecord, StateJson.Default.Resets, change);

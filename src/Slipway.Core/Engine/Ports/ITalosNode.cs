@@ -149,6 +149,9 @@ public interface ITalosNode : INodeServices
     /// </summary>
     Task ResetAsync(CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="ResetAsync"/>, but powers the machine off instead of rebooting it.</summary>
+    Task ResetAndPowerOffAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
     /// <summary>
     /// Writes the network configuration to the META partition, where it applies immediately and survives a wipe. The node must be
     /// configured.

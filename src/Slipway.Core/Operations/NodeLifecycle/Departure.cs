@@ -30,6 +30,11 @@ public sealed record Departure(NodeSpec Node)
     /// </summary>
     internal NodeSpec? StaleEntry { get; init; }
 
+    /// <summary>
+    /// True if the machine is powered off after its wipe. In maintenance mode it would accept a config from anyone who can reach it.
+    /// </summary>
+    internal bool PowersOff { get; init; }
+
     /// <summary>True if the machine is wiped without evicting its pods first.</summary>
     public bool SkipsDrain { get; init; }
 

@@ -63,7 +63,7 @@ public static class DeparturePlanner
         var wipe = CreateAction(
             departure,
             ActionKind.Execute,
-            "wipe the machine's config and data, and reboot it into maintenance mode"
+            $"wipe the machine's config and data, and {(departure.PowersOff ? "power it off" : "reboot it into maintenance mode")}"
         ) with
         {
             Cost = ActionCost.Reboot,
@@ -71,7 +71,7 @@ public static class DeparturePlanner
             [
                 .. skippedDrain,
                 .. WipedNetwork.Consequences(state),
-                .. DefaultBootEntry.DescribeReboot(machine, observed.Local),
+                .. departure.PowersOff ? [] : DefaultBootEntry.DescribeReboot(machine, observed.Local),
             ],
             Disks = machine is null ? null : PlannedDisk.Find(departure.Node, machine),
             Loss = machine is { Disks.Count: > 0 }

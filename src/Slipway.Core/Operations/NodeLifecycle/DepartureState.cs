@@ -28,11 +28,20 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     /// </summary>
     public bool HasRejoined => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
 
+    /// <summary>
+    /// True if this removal has wiped the machine and powered it off. The boot ID tells the machine apart from a later node of that name.
+    /// </summary>
+    public bool IsPoweredOff =>
+        Departure.IsRemoved
+        && Machine is { IsSilent: true }
+        && Observed.Local.PoweredOff.TryGetValue(Node.Name, out var boot)
+        && Cluster.Nodes?.Any(registered => registered.Name == Node.Name && registered.BootId != boot) != true;
+
     /// <summary>True if there is a machine to drain and wipe. An unreachable machine counts, because it may still run.</summary>
-    public bool NeedsWipe => !Departure.IsDead && !HasRejoined && !HasLostAddress && !IsBlank;
+    public bool NeedsWipe => !Departure.IsDead && !HasRejoined && !HasLostAddress && !IsBlank && !IsPoweredOff;
 
     /// <summary>True if the machine does not respond, although the operator has not declared it dead.</summary>
-    public bool IsUnexpectedlyUnreachable => !Departure.IsDead && Machine is { Mode: NodeMode.Unreachable } && !IsBlank;
+    public bool IsUnexpectedlyUnreachable => !Departure.IsDead && Machine is { Mode: NodeMode.Unreachable } && !IsBlank && !IsPoweredOff;
 
     /// <summary>True if the machine may run pods that can be evicted.</summary>
     /// <remarks>A stale member's kubelet may report to the previous cluster, so it would never confirm an eviction.</remarks>

@@ -7,6 +7,11 @@ internal static class WipedNetwork
 {
     public static IEnumerable<string> Consequences(DepartureState state)
     {
+        if (state.Departure.PowersOff)
+        {
+            yield break;
+        }
+
         var kept = KeptNetwork.Find(state.Node, state.Machine);
         if (kept.Summary is { } summary)
         {
@@ -22,7 +27,7 @@ internal static class WipedNetwork
     public static IEnumerable<string> Warnings(DepartureState state)
     {
         var node = state.Node;
-        if (KeptNetwork.Find(node, state.Machine).Gap is { } gap && state.NeedsWipe)
+        if (KeptNetwork.Find(node, state.Machine).Gap is { } gap && state is { NeedsWipe: true, Departure.PowersOff: false })
         {
             yield return $"{node.Name} may not respond after the wipe, which deletes its network with its config: {gap}. "
                 + DescribeRecovery(node);

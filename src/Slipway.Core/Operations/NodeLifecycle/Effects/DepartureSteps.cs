@@ -77,7 +77,7 @@ internal sealed class DepartureSteps(
     {
         local.Observe();
         await nodes.ObserveAsync(OtherControlPlanes.Prepend(_node), ObservationDepth.Full, cancellationToken);
-        if (departure.Returns || !departure.IsDead)
+        if ((departure.Returns || !departure.IsDead) && !State.IsPoweredOff)
         {
             await AwaitTalosApiAsync(cancellationToken);
         }
@@ -123,7 +123,7 @@ internal sealed class DepartureSteps(
     }
 
     /// <summary>
-    /// Wipes the machine and waits for maintenance mode, which proves that its config is gone. This step runs even if no wipe is planned,
+    /// Wipes the machine, and waits until it is in maintenance mode or has powered off. This step runs even if no wipe is planned,
     /// such as when the machine is already blank or another node has its address.
     /// </summary>
     public async Task ResetAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -370,7 +370,9 @@ internal sealed class DepartureSteps(
         await ObserveOthersAsync(cancellationToken);
         DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Observed), OutcomeAfterDrain);
         await guard.CheckWipeAsync(_node, action, OutcomeAfterDrain, cancellationToken);
-        await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
+        await effects.EffectAsync(action, () =>
+            departure.PowersOff ? WipeAndPowerOffAsync(cancellationToken) : WipeAsync(cancellationToken)
+        );
     }
 
     /// <summary>Records the wipe, so that a resumed run does not wipe the reinstalled machine again.</summary>
@@ -390,24 +392,44 @@ internal sealed class DepartureSteps(
             _node,
             ExpectedAfterWipe,
             clock.Options.InstallTimeout,
-            seen => seen.IsBlank || HasRebooted(seen),
+            seen => seen.IsBlank || HasRebooted(running, seen),
             cancellationToken
         );
-        var after = await WipeRecovery.ExplainUnreachableAsync(_node, restart);
-        if (!after.IsBlank)
+        ThrowIfNotWiped(await WipeRecovery.ExplainUnreachableAsync(_node, restart));
+    }
+
+    private async Task WipeAndPowerOffAsync(CancellationToken cancellationToken)
+    {
+        var running = latest.Nodes[_node.Name];
+        await request.SendAsync(_node, running, () => fleet.Node(_node).ResetAndPowerOffAsync(CancellationToken.None), cancellationToken);
+        resets.NotePowerOff(_node.Name, running.BootId ?? "");
+        local.Observe();
+        var after = await waiter.WaitAsync(
+            _node,
+            "the machine powers off",
+            clock.Options.InstallTimeout,
+            seen => seen.IsSilent || seen.IsBlank || HasRebooted(running, seen),
+            cancellationToken
+        );
+        ThrowIfNotWiped(after);
+    }
+
+    private void ThrowIfNotWiped(NodeObservation after)
+    {
+        if (after.Mode == NodeMode.Configured)
         {
             throw new SlipwayException(FailureReason.Rejected, $"{_node.Name} ({_node.Address}) rebooted, but it was not wiped")
             {
                 Node = _node.Name,
-                Expected = ExpectedAfterWipe,
+                Expected = "a machine without a config",
                 Found = NodeDescription.Describe(after),
                 Step = NextStep.Retry("the machine's console says why; then run the same command to continue"),
             };
         }
-
-        bool HasRebooted(NodeObservation seen) =>
-            seen is { Mode: NodeMode.Configured, BootId: { } boot } && running.BootId is { } last && boot != last;
     }
+
+    private static bool HasRebooted(NodeObservation before, NodeObservation seen) =>
+        seen is { Mode: NodeMode.Configured, BootId: { } boot } && before.BootId is { } last && boot != last;
 
     /// <summary>Lists the node's validators, and retries until the Kubernetes API responds.</summary>
     private async Task<List<DeployedValidator>> ListValidatorsAsync(CancellationToken cancellationToken)

@@ -49,8 +49,14 @@ public static class NodeOperations
     /// <param name="names">Nodes of the spec, or nodes that are left over from a previous spec.</param>
     /// <param name="dead">The machines are permanently gone.</param>
     /// <param name="switchedOff">An operator has confirmed that the dead machines are switched off.</param>
-    public static Operation Remove(SpecSource source, IReadOnlyList<string> names, bool dead = false, bool switchedOff = false) =>
-        source.Follow(current => new NodeRemoval(current, names, dead, switchedOff).ProposeAsync);
+    /// <param name="reboots">The wiped machines reboot into maintenance mode instead of powering off.</param>
+    public static Operation Remove(
+        SpecSource source,
+        IReadOnlyList<string> names,
+        bool dead = false,
+        bool switchedOff = false,
+        bool reboots = false
+    ) => source.Follow(current => new NodeRemoval(current, names, dead, switchedOff, reboots).ProposeAsync);
 
     /// <summary>'slipway node replace': another machine takes the name and role of a dead one.</summary>
     /// <param name="address">The address of the new machine, which is in maintenance mode; null to use the dead machine's address.</param>

@@ -4,7 +4,7 @@ using Slipway.Core.Spec.Editing;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>Proposes 'slipway node remove'. <see cref="NodeOperations.Remove"/> describes the parameters.</summary>
-internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names, bool dead, bool switchedOff)
+internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names, bool dead, bool switchedOff, bool reboots)
 {
     public async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
@@ -27,7 +27,9 @@ internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names
         var reduced = await DeleteFromSpecAsync(readOnly, nodesInSpec.ConvertAll(node => node.Name), cancellationToken);
         var edit = source.Edit(reduced.Text, reduced.Summary);
         var wanted = await source.Build(reduced.Spec);
-        var departures = nodes.ConvertAll(node => dead ? Departure.ForDeadRemoval(node) : Departure.ForRemoval(node));
+        var departures = nodes.ConvertAll(node =>
+            dead ? Departure.ForDeadRemoval(node) : Departure.ForRemoval(node) with { PowersOff = !reboots }
+        );
         var leaving = new LeavingRun(departures, GoesOn: true, edit);
         var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken);
         if (nodesInSpec.Count > 0 && edit is null)
