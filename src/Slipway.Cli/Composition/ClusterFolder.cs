@@ -143,7 +143,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
 
     private static Diagnostic? JudgeTracked(FolderFile file, string? staged)
     {
-        if (!new FolderFile(file.Path, staged ?? file.Text, file.Use).HasSecret)
+        if (!new FolderFile(file.Path, staged ?? file.Text, file.Use) { SecretNames = file.SecretNames }.HasSecret)
         {
             return file.HasSecret ? WarnOfAdding(file, AdviseEncryption(file)) : null;
         }

@@ -110,6 +110,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
             CheckAdvice = CheckedAdvice.CorrectAsync,
             Progress = () => Reporters.For(context),
             Journal = context.Environment.Journal,
+            Mask = context.Output.Redactor.Redact,
             PlanJson = plan => Json.Document("Plan", plan).ToJsonString(Json.Pretty),
         };
 

@@ -36,7 +36,14 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// Whether the file contains a plaintext secret. Keys count in any file; passwords count only in the cluster's own files and in
     /// patches.
     /// </summary>
-    public bool HasSecret { get; } =
+    public bool HasSecret => _looksSecret || SecretVariable is not null;
+
+    /// <summary>For a file of variables, the names that the spec and its patches use as keys, tokens or passwords.</summary>
+    public IReadOnlySet<string> SecretNames { get; init; } = new HashSet<string>();
+
+    private string? SecretVariable => PlainSecrets.FindPlainVariable(Text, SecretNames);
+
+    private readonly bool _looksSecret =
         PlainSecrets.HasKey(Text)
         // Count a malformed identity file too, because it still holds most of the private key.
         || (System.IO.Path.GetFileName(Path) == IdentitySecrets.FileName && Text.TrimStart() is ['[', ..])
@@ -46,7 +53,8 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         );
 
     /// <summary>A phrase for messages that identifies the first secret in the file.</summary>
-    public string Secret => PlainSecrets.Find(Text) is [{ Length: > 0 } first, ..] ? $"a secret ({first})" : "a secret";
+    public string Secret =>
+        (SecretVariable ?? PlainSecrets.Find(Text).FirstOrDefault()) is { Length: > 0 } first ? $"a secret ({first})" : "a secret";
 
     /// <summary>
     /// True for a base config or another file that the spec names. A git clone needs such a file, and a backup of the secrets file does not
@@ -67,14 +75,17 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     )
     {
         var folder = PrivateFiles.FolderOf(specFile);
-        IEnumerable<string?> parts = spec is null
-            ? []
-            : [spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path), .. spec.VariableFiles.Select(file => file.Path)];
+        var patches = ReadAll(spec?.AllPatches.Select(patch => patch.Path) ?? [], FileUse.PartOfSpec).ToList();
+        var users = patches.Append(TryRead(specFile, FileUse.PartOfSpec)).OfType<FolderFile>();
+        var secretNames = users.SelectMany(file => PlainSecrets.ListSecretVariables(file.Text)).ToHashSet();
+        var variableFiles = ReadAll(spec?.VariableFiles.Select(file => file.Path) ?? [], FileUse.PartOfSpec);
         List<FolderFile> used =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),
             .. ReadAll([spec?.Configs.ControlPlane, spec?.Configs.Worker], FileUse.BaseConfig),
-            .. ReadAll(parts, FileUse.PartOfSpec),
+            .. ReadAll([spec?.Xdp.Stake?.File], FileUse.PartOfSpec),
+            .. patches,
+            .. variableFiles.Select(file => file with { SecretNames = secretNames }),
             .. ReadAll(keys, FileUse.Key),
         ];
 

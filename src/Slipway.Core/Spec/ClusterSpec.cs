@@ -61,6 +61,9 @@ public sealed record ClusterSpec
     /// <summary>True if there is no spec file, and these values only describe the running cluster.</summary>
     internal bool IsDescription { get; init; }
 
+    /// <summary>True if no key refers to a variable: the variables are filled in, or the values come from the running cluster.</summary>
+    internal bool IsLiteral { get; init; }
+
     /// <summary>Variables for the config patches of all nodes.</summary>
     internal IReadOnlyDictionary<string, Variable> Variables { get; init; } = ReadOnlyDictionary<string, Variable>.Empty;
 
@@ -103,6 +106,9 @@ public sealed record ClusterSpec
     public IReadOnlyList<PatchRef> ControlPlanePatches { get; init; } = [];
 
     public IReadOnlyList<PatchRef> WorkerPatches { get; init; } = [];
+
+    /// <summary>True if the node gets the cluster's keys or a staked key, so that its fingerprint must be confirmed.</summary>
+    internal bool GetsKeys(NodeSpec node) => node.Role == NodeRole.ControlPlane || ValidatorOn(node.Name)?.VoteAccount is not null;
 
     /// <summary>The patches of the cluster, of both roles and of every node.</summary>
     internal IEnumerable<PatchRef> AllPatches =>

@@ -23,6 +23,14 @@ internal static partial class Placeholders
     /// </summary>
     public static string VariablesLine(IEnumerable<string> names) => $"{VariablesMark}{string.Join(' ', names)}\n";
 
+    /// <summary>The names in a patch's <see cref="VariablesLine"/>.</summary>
+    public static string[] ListMissing(string patch) =>
+        patch
+            .Split('\n')
+            .FirstOrDefault(line => line.StartsWith(VariablesMark, StringComparison.Ordinal))
+            ?[VariablesMark.Length..].Split(' ')
+        ?? [];
+
     /// <summary>The names of the variables in a text, outside its comments.</summary>
     public static IEnumerable<string> Variables(string text) => Uses(text).Select(use => use.Groups["name"].Value).Distinct();
 

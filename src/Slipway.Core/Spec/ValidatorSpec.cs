@@ -40,6 +40,9 @@ internal sealed record ValidatorSpec
 
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The spec's variables that the arguments refer to. They are not part of the validator's environment.</summary>
+    public IReadOnlyDictionary<string, string> SpecVariables { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Names of Secrets whose keys become variables.</summary>
     public IReadOnlyList<string> VariablesFrom { get; init; } = [];
 
@@ -62,7 +65,7 @@ internal sealed record ValidatorSpec
             .. Nodes,
             .. Arguments.Texts,
             .. NodeArguments.SelectMany(node => node.Value.Texts.Prepend(node.Key)),
-            .. Variables.Select(variable => $"{variable.Key}={variable.Value}"),
+            .. Variables.Concat(SpecVariables).Select(variable => $"{variable.Key}={variable.Value}"),
             .. VariablesFrom,
             .. KnownValidators,
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],

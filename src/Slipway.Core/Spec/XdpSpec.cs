@@ -111,6 +111,9 @@ public sealed record StakeSpec
     /// <summary>The URL of a Solana RPC: HTTPS, or HTTP for the validator on the same node.</summary>
     public Uri? Rpc { get; init; }
 
+    /// <summary>The text of <see cref="Rpc"/> while it refers to variables.</summary>
+    internal string? UnfilledRpc { get; init; }
+
     /// <summary>The path of a stake list, absolute or relative to cluster.yaml. The list is embedded in the machine config.</summary>
     public string? File { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Diagnostics;
@@ -12,7 +13,7 @@ public enum Severity
 /// <summary>
 /// An error or warning about an input file. Findings are collected instead of thrown, so that all can be reported at once.
 /// </summary>
-public sealed record Diagnostic
+public sealed partial record Diagnostic
 {
     public required Severity Severity { get; init; }
 
@@ -26,10 +27,18 @@ public sealed record Diagnostic
     public required int Column { get; init; }
 
     /// <summary>Where in the document, in dotted form such as <c>nodes[2].install.disk</c>; empty for the whole document.</summary>
-    public string Path { get; init; } = "";
+    public string Path
+    {
+        get;
+        init => field = HidePassword(value);
+    } = "";
 
     /// <summary>The problem, with the value that was found.</summary>
-    public required string Message { get; init; }
+    public required string Message
+    {
+        get;
+        init => field = HidePassword(value);
+    }
 
     /// <summary>
     /// The affected nodes, such as <c>cp1, w1</c> or <c>all nodes</c>; null when the finding is not specific to any node.
@@ -50,6 +59,9 @@ public sealed record Diagnostic
     /// cluster. Null when the error makes the whole file unusable.
     /// </summary>
     internal string? Stops { get; init; }
+
+    /// <summary>The wrong text, if the error blocks only the machine configs that contain it.</summary>
+    internal Sensitive? SentText { get; init; }
 
     /// <summary>
     /// True if the finding is about a setting in the config format of Talos 1.13 that conflicts with a generated document.
@@ -103,6 +115,17 @@ public sealed record Diagnostic
         var hint = Hint is null ? "" : $"; hint: {Hint}";
         return $"{place}: {(Severity == Severity.Error ? "error" : "warning")}: {path}{Message}{nodes}{expected}{hint}";
     }
+
+    /// <summary>
+    /// Masks the value in <c>password:VALUE</c>. Without a blank after the colon, YAML reads this as one key or text, which findings quote.
+    /// </summary>
+    private static string HidePassword(string text) => GluedPassword().Replace(text, Sensitive.Mask);
+
+    [GeneratedRegex(
+        @"(?<=(pass(word|wd|phrase)|token|secret|key|auth):)(?!//)[^\s'][^']*",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex GluedPassword();
 }
 
 /// <summary>Thrown when a user's file is invalid. Contains all findings, not just the first.</summary>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Completion;
+using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Files;
@@ -123,7 +124,13 @@ internal sealed class ImportCommand : SlipwayCommand
         var sops = new Sops(context.Environment.Variable);
         var place = Path.GetDirectoryName(context.FullPath(file))!;
         var text = await TextFiles.ReadAsync(context, file, cancellationToken);
-        var converted = ToolImport.Create(file, text, new ToolFolder(place, context.Environment.Variable), sops.Read);
+        var folder = new ToolFolder(place, context.Environment.Variable) { Texts = { [context.FullPath(file)] = text } };
+        var converted = ToolImport.Create(file, text, folder, sops.Read);
+        var states = await GitFiles.FindStatesAsync(folder.Texts.Keys, cancellationToken);
+        converted = converted with
+        {
+            PlainSources = [.. folder.Texts.Where(one => states[one.Key] != GitState.Ignored).Select(one => one.Value)],
+        };
         return await ImportWriter.WriteAsync(context, place, converted, sops, secrets: null);
     }
 
@@ -178,6 +185,9 @@ internal sealed class ToolFolder(string path, Func<string, string?> variable) : 
 {
     private const int Max = 10_000;
 
+    /// <summary>The files that were read, by their full paths.</summary>
+    public Dictionary<string, string> Texts { get; } = [];
+
     public IReadOnlyList<string> Files(string folder)
     {
         var root = Path.GetFullPath(folder, path);
@@ -200,7 +210,8 @@ internal sealed class ToolFolder(string path, Func<string, string?> variable) : 
     {
         try
         {
-            return RegularFile.ReadText(Path.GetFullPath(file, path));
+            var full = Path.GetFullPath(file, path);
+            return Texts[full] = RegularFile.ReadText(full);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -92,15 +92,17 @@ internal static class ImportWriter
         return ExitCodes.Ok;
     }
 
-    private static List<string> ListPossibleSecretFiles(ImportedSpec imported) =>
+    private static List<string> ListPossibleSecretFiles(ImportedSpec imported)
+    {
+        var known = imported.PlainSources.SelectMany(PlainSecrets.ListWords).ToHashSet();
+        return
         [
             .. from file in imported.Files
-            where
-                file.Key != ImportedSpecBuilder.StakeFile
-                && !imported.EncryptedSources.ContainsKey(file.Key)
-                && PlainSecrets.MayBeIn(file.Value.Reveal())
+            where file.Key != ImportedSpecBuilder.StakeFile && !imported.EncryptedSources.ContainsKey(file.Key)
+            where file.Key == ImportedVariables.File || PlainSecrets.MayAddSecret(file.Value.Reveal(), known)
             select file.Key,
         ];
+    }
 
     private static void ThrowIfAnyExists(string folder, List<string> paths, string spec, string hint)
     {
@@ -125,7 +127,7 @@ internal static class ImportWriter
         if (ignored.Count > 0)
         {
             context.Output.Hint(
-                $"these config patches may contain secrets, so patches/.gitignore keeps them out of git: {ShortList.Names(ignored, 10)}. A "
+                $"these files may contain secrets, so a .gitignore keeps them out of git: {ShortList.Names(ignored, 10)}. A "
                     + "clone needs them: encrypt the ones that contain secrets with sops, then add all of them with 'git add -f'"
             );
         }

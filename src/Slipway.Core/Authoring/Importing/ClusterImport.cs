@@ -96,7 +96,7 @@ public static class ClusterImport
                 ImportedConfigs.WriteByHand
             );
             return output.ToSpec(
-                tree.WriteFinal(choices with { Patches = new Dictionary<string, IReadOnlyList<string>> { [All] = [patch] } })
+                tree.WriteFinal(choices with { Patches = new Dictionary<string, IReadOnlyList<string>> { [All] = [patch] } }, output)
             );
         }
 
@@ -113,7 +113,7 @@ public static class ClusterImport
             ReportReleaseAndPolicies(cluster.Cluster, spec, output);
         }
 
-        return output.ToSpec(tree.WriteFinal(choices));
+        return output.ToSpec(tree.WriteFinal(choices, output));
     }
 
     /// <summary>Describes the cluster as a spec without patches, for commands that only read. Also lists its unreachable nodes.</summary>
@@ -130,7 +130,7 @@ public static class ClusterImport
         choices = CompleteChoices(cluster, tree, choices);
         var spec = Read(cluster, tree, choices);
         List<NodeSpec> nodes = [.. spec.Nodes.Concat(cluster.Unreachable).DistinctBy(node => node.Name).OrderBy(node => node.Role)];
-        return (spec with { Nodes = nodes, IsDescription = true }, tree.Write(choices));
+        return (spec with { Nodes = nodes, IsDescription = true, IsLiteral = true }, tree.Write(choices));
     }
 
     private static SpecChoices ChooseNodeKeys(LiveCluster cluster, ImportedSpecBuilder tree) =>
@@ -297,7 +297,10 @@ public static class ClusterImport
             {
                 patches[key] =
                 [
-                    .. texts.Select((text, index) => output.Keep(texts.Count == 1 ? name : $"{name}-{index + 1}", text.Reveal())),
+                    .. texts.Select(
+                        (text, index) =>
+                            output.Keep(texts.Count == 1 ? name : $"{name}-{index + 1}", ImportedVariables.Escape(text.Reveal()))
+                    ),
                 ];
             }
         }

@@ -5,7 +5,7 @@ using Slipway.Core.Spec.Drafting;
 namespace Slipway.Core.Importing;
 
 /// <summary>A cluster.yaml with its files.</summary>
-/// <param name="Text">The cluster.yaml. It contains no secrets, except any in Cilium's values.</param>
+/// <param name="Text">The cluster.yaml. It contains no secrets.</param>
 /// <param name="Files">The patches and lists that the spec refers to, by path relative to the spec. They may contain secrets.</param>
 /// <param name="Notes">What the operator must know before the first run, one sentence per note.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -21,6 +21,9 @@ public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensi
 
     /// <summary>The files that must be written encrypted, each with the SOPS file that its values come from.</summary>
     internal IReadOnlyDictionary<string, string> EncryptedSources { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The texts of the source files that Git does not ignore. A copy of their content is no new secret.</summary>
+    internal IReadOnlyList<string> PlainSources { get; init; } = [];
 
     /// <summary>The draft with the operator's choices; null if the cluster was imported as it is.</summary>
     internal SpecDraft? Draft { get; init; }

@@ -74,10 +74,11 @@ internal sealed class ImportedSpecBuilder(LiveCluster cluster, ImportDraft draft
     public string Write(SpecChoices choices) => YamlOutput.Write(Build(choices));
 
     /// <summary>Writes the spec with the changes that the operator asked for.</summary>
-    public string WriteFinal(SpecChoices choices)
+    public string WriteFinal(SpecChoices choices, ImportOutput output)
     {
         var spec = Build(choices);
         draft.AddChoices(spec);
+        ImportedVariables.MoveCredentials(spec, output);
         return YamlOutput.Write(spec);
     }
 

@@ -61,6 +61,7 @@ public static class ChangeRefusals
                     .SelectMany(node => FindForNode(desired, observed, node.Node, node.Before, node.After))
                     .Concat(TrustRefusals.FindBehindRotation(desired, observed))
                     .Concat(SpecErrorRefusals.FindRefusals(desired, observed))
+                    .Concat(CredentialRefusals.Find(desired, observed))
                     .Concat(NewerVersions.Find(desired.Spec))
                     .Concat(NameRules.Find(desired, observed))
                     .Concat(DataLossRules.FindForInstalls(desired.Spec, observed))

@@ -21,7 +21,7 @@ internal static class SpecErrorRefusals
                     or FaultScope.Configs
                 ? [.. desired.Scope?.Intersect(desired.Configs.Keys) ?? []]
                 : [],
-            $"{fault.Path}: {fault.Message}",
+            $"{(fault.Path.Length > 0 ? fault.Path : $"{fault.File}:{fault.Line}")}: {fault.Message}",
             fault.Expected ?? "a spec without this error",
             fault.Path,
             fault.Hint ?? "correct it in the spec"
@@ -60,12 +60,16 @@ internal static class SpecErrorRefusals
                 FaultScope.CiliumValues => changesCilium,
                 FaultScope.Network => changesCilium
                     || configs.Exists(action => action.Trial is not null || action.Cost == ActionCost.Install),
-                FaultScope.Configs => configs.Count > 0,
+                FaultScope.Configs => configs.Exists(action => Sends(desired, action, fault)),
                 FaultScope.Manifests => isNew || configs.SelectMany(action => action.Settings).Any(IsManifest),
                 _ => desired.Spec.Validators.Any(one => fault.Stops == FaultScope.Validator(one.Name) && Changes(one, desired, observed)),
             }
         );
     }
+
+    private static bool Sends(DesiredState desired, PlannedAction action, Diagnostic fault) =>
+        fault.SentText is not { } text
+        || desired.Configs.GetValueOrDefault(action.Target)?.Reveal().Contains(text.Reveal(), StringComparison.Ordinal) != false;
 
     private static bool IsManifest(PlannedChange setting) =>
         setting.Path.Split('.', '[', '/') is ["cluster", "inlineManifests", ..] or ["KubeInlineManifestConfig", ..];

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Slipway.Core.Files;
 using Slipway.Core.Serialization;
 
@@ -11,7 +13,7 @@ namespace Slipway.Core.Journal;
 /// to disk before the call returns.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FileJournal : IJournal, IDisposable
+public sealed partial class FileJournal : IJournal, IDisposable
 {
     public const string FileName = "journal.ndjson";
 
@@ -42,6 +44,9 @@ public sealed class FileJournal : IJournal, IDisposable
     }
 
     public string Folder { get; }
+
+    /// <summary>Masks the secrets in what describes the run: its journal, plan, report, configs and logs.</summary>
+    internal Func<string, string> Mask { get; set; } = text => text;
 
     /// <summary>Creates the journal of a new run, and deletes the oldest runs.</summary>
     public static FileJournal Start(StateFolder folder, TimeProvider time)
@@ -82,7 +87,7 @@ public sealed class FileJournal : IJournal, IDisposable
                 Effect = effect,
                 Phase = phase,
                 Target = target,
-                Text = summary,
+                Text = Mask(summary),
             }
         );
         return new EffectId(effect);
@@ -105,7 +110,7 @@ public sealed class FileJournal : IJournal, IDisposable
                 Time = _time.GetUtcNow(),
                 Kind = JournalLineKind.Failed,
                 Effect = effect.Number,
-                Text = reason,
+                Text = Mask(reason),
             }
         );
 
@@ -121,17 +126,26 @@ public sealed class FileJournal : IJournal, IDisposable
             flush: false
         );
 
-    public void Keep(string name, string content) => PrivateFiles.Write(Path.Combine(Folder, name), content);
+    public void Keep(string name, string content)
+    {
+        var kept = Path.GetExtension(name) switch
+        {
+            // A rollback needs the real values.
+            _ when name.StartsWith($"{FormerFolder}/", StringComparison.Ordinal) => content,
+            ".json" => MaskJson(content),
+            ".yaml" or ".log" => Mask(content),
+            _ => content,
+        };
+        PrivateFiles.Write(Path.Combine(Folder, name), kept);
+    }
 
     public void Dispose() => _file.Dispose();
 
     private void Write(JournalLine line, bool flush = true)
     {
         var isListed = line.Payload is null || StateJson.Default.GetTypeInfo(line.Payload.GetType()) is not null;
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(
-            line,
-            isListed ? StateJson.Default.JournalLine : s_reflected.GetTypeInfo<JournalLine>()
-        );
+        var json = JsonSerializer.Serialize(line, isListed ? StateJson.Default.JournalLine : s_reflected.GetTypeInfo<JournalLine>());
+        var bytes = Encoding.UTF8.GetBytes(line.Payload is null ? json : MaskJson(json));
         lock (_gate)
         {
             PrivateFiles.Guard(_file.Name, () =>
@@ -142,6 +156,16 @@ public sealed class FileJournal : IJournal, IDisposable
             });
         }
     }
+
+    /// <summary>Masks only inside strings, so that the result is valid JSON even if a secret is a number.</summary>
+    private string MaskJson(string json) => Mask(json) == json ? json : JsonString().Replace(json, text => Mask(text.Value));
+
+    [GeneratedRegex(
+        """
+            "(?>[^"\\]+|\\.)*"
+            """
+    )]
+    private static partial Regex JsonString();
 }
 
 /// <summary>Deletes the records of old runs, which would otherwise fill the disk when Slipway runs daily.</summary>

@@ -53,6 +53,9 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <summary>Wraps the journal of a run, so that a host can observe each effect.</summary>
     public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
 
+    /// <inheritdoc cref="FileJournal.Mask"/>
+    internal Func<string, string> Mask { get; init; } = text => text;
+
     /// <summary>Serializes the approved plan for plan.json in the run's directory.</summary>
     public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, RunJson.Default.Plan);
 
@@ -235,6 +238,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
 
         proposal.Begin?.Invoke();
         using var file = FileJournal.Start(Folder, Ports.Time);
+        file.Mask = Mask;
         var journal = Journal(file);
         if (!isLocked)
         {

@@ -65,6 +65,9 @@ public sealed record DesiredState
     /// </summary>
     internal IReadOnlyList<Diagnostic> Faults { get; init; } = [];
 
+    /// <summary>The credentials that cluster.yaml has in plain text.</summary>
+    internal IReadOnlyList<SpecCredential> Credentials { get; init; } = [];
+
     /// <summary>Namespaces and policies, in the order in which they are applied.</summary>
     public required IReadOnlyList<Manifest> Policies { get; init; }
 

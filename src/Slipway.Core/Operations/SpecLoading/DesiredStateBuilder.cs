@@ -46,6 +46,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         // Copy the installer images of the base configs into the spec. Upgrades use the spec, and would otherwise replace the image that
         // the install took from the base config.
         spec = BaseInstallers.Keep(spec, bases, findings);
+        var credentials = SpecCredentials.Find(spec, patch => folder.Read(patch, [])?.Text);
         var requests = Requests(bases, findings);
         // Findings are discarded here, because rendering the configs below reports the same patch errors.
         spec = WithNetworks(requests, []);
@@ -85,6 +86,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             // Unreadable values have already caused an exception above.
             CiliumValues = values!,
             Faults = [.. findings.Where(finding => finding.Stops is not null).Select(FaultScope.AsError)],
+            Credentials = credentials,
             Policies = PolicySet.For(spec),
             TalosCa = secrets.Os.Certificate,
             Kubernetes = KubernetesAccess.To(spec, secrets.Kubernetes.Certificate, kubernetesAdmin),
@@ -115,6 +117,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     internal List<RenderRequest> Requests(Dictionary<NodeRole, PatchSource?> bases, List<Diagnostic> findings)
     {
         var variables = ReadVariables(findings);
+        spec = new SpecVariables(variables, folder.File, findings).Fill(spec);
         var all = Patches(spec.Patches, findings);
         var byRole = new Dictionary<NodeRole, List<PatchSource>>
         {

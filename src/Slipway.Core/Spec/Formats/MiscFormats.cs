@@ -323,21 +323,23 @@ internal static class SolanaFormats
         new(
             "the URL of a Solana RPC",
             "https://host, or http://127.0.0.1:8899 for the validator on each node",
-            "^https?://[^ ]+$",
+            @"^(https?://|\$\{)[^ ]+$",
             "https://api.mainnet-beta.solana.com"
         )
         {
             IsSensitive = true,
-            Accepts = text =>
-                Uri.TryCreate(text, UriKind.Absolute, out var url)
-                && url.UserInfo.Length == 0
-                && url.Fragment.Length == 0
-                && (url.Scheme == "https" || IsLoopback(url)),
+            Accepts = text => VariableReference.MayBeIn(text) || IsRpcUrl(text),
             Hint = text =>
                 !Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme != "http" ? null
                 : url.Host == "localhost" ? "write 127.0.0.1"
                 : "use https; responses over http could be tampered with",
         };
+
+    public static bool IsRpcUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url.UserInfo.Length == 0
+        && url.Fragment.Length == 0
+        && (url.Scheme == "https" || (url.Scheme == "http" && IsLoopback(url)));
 
     private static bool IsLoopback(Uri url) =>
         IPAddress.TryParse(url.Host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address);

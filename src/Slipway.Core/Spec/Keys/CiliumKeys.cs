@@ -100,7 +100,7 @@ internal static class CiliumKeys
             .Key(
                 "values",
                 Free("values of the Cilium chart"),
-                "Helm values for Cilium's chart. They override the values that Slipway generates.",
+                "Helm values for Cilium's chart. They override the values that Slipway generates, and can refer to variables.",
                 _ => null,
                 (cilium, values) =>
                     cilium with

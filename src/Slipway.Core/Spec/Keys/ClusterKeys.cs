@@ -101,7 +101,8 @@ internal static class ClusterKeys
             .Key(
                 "variables",
                 Variables,
-                "Values for ${name} in config patches: text, numbers or booleans. Keep secret values in variableFiles instead.",
+                "Values for ${name} in config patches, Helm values, URLs, and a validator's arguments and environment. Keep secret "
+                    + "values in variableFiles instead.",
                 (spec, variables) => spec with { Variables = variables }
             )
             .Key(

@@ -145,11 +145,11 @@ internal static class ValidatorKeys
                     + "variables here replace those of the same name in arguments.",
                 (validator, arguments) => validator with { NodeArguments = arguments }
             )
-            .Key("variables", Map(s_variable, AnyText(s_value)), "Environment variables of the validator.", (validator, variables) =>
-                validator with
-                {
-                    Variables = variables,
-                }
+            .Key(
+                "variables",
+                Map(s_variable, AnyText(s_value)),
+                "Environment variables of the validator. A value can refer to the spec's variables.",
+                (validator, variables) => validator with { Variables = variables }
             )
             .Key(
                 "variablesFrom",

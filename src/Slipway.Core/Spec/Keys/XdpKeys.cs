@@ -94,9 +94,10 @@ internal static class XdpKeys
         new Mapping<StakeSpec> { ExactlyOne = ["rpc", "file"] }
             .Key(
                 "rpc",
-                Text(SolanaFormats.Rpc, text => new Uri(text)),
-                "HTTPS URL of a Solana RPC, or http://127.0.0.1:8899 for the validator on each node, which must run with --full-rpc-api.",
-                (stake, url) => stake with { Rpc = url }
+                Text(SolanaFormats.Rpc),
+                "HTTPS URL of a Solana RPC, or http://127.0.0.1:8899 for the validator on each node, which must run with --full-rpc-api. "
+                    + "It can refer to variables, such as an API key.",
+                (stake, url) => VariableReference.MayBeIn(url) ? stake with { UnfilledRpc = url } : stake with { Rpc = new Uri(url) }
             )
             .Key(
                 "file",

@@ -133,7 +133,9 @@ public static class AgentConfigJson
         new() { ["listen"] = $"{(node.Address.Contains(':') ? "[::]" : "0.0.0.0")}:{FilterExtension.MetricsPort}" };
 
     private static JsonObject Stake(StakeSpec stake) =>
-        stake.Rpc is { } rpc ? new JsonObject { ["rpc"] = rpc.ToString() } : new JsonObject { ["file"] = StakeList.NodePath };
+        (stake.Rpc?.ToString() ?? stake.UnfilledRpc) is { } rpc
+            ? new JsonObject { ["rpc"] = rpc }
+            : new JsonObject { ["file"] = StakeList.NodePath };
 
     private static JsonObject Limits(LimitsSpec limits) =>
         WithoutNulls(

@@ -25,6 +25,26 @@ internal static partial class PlainSecrets
     /// <summary>Lists the paths of the keys, tokens and passwords in YAML or JSON.</summary>
     public static List<string> Find(string text) => FindSecretPaths(ListValues(text));
 
+    /// <summary>Lists the keys, tokens and passwords in a YAML node, each with its path.</summary>
+    public static IEnumerable<(string Path, YamlScalarNode Node)> Find(YamlNode root) =>
+        ListValues(root, "").Where(value => IsSecret(value.Path, value.Node));
+
+    /// <summary>Lists the variables that a patch or a spec uses as keys, tokens or passwords.</summary>
+    public static IEnumerable<string> ListSecretVariables(string text) =>
+        from value in VariableReference.MayBeIn(text) ? ListValues(text) : []
+        from line in value.Node.Value!.Split('\n')
+        from reference in VariableReference.List(line)
+        where
+            SecretPath().IsMatch(value.Path)
+            || (!IsSecretText(line) && IsSecretText(VariableReference.Fill(line, name => name == reference.Name ? "value" : null)))
+        select reference.Name;
+
+    /// <summary>Returns the first of the names that a file of variables defines in plain text; null if there is none.</summary>
+    public static string? FindPlainVariable(string text, IReadOnlySet<string> names) =>
+        names.Count == 0
+            ? null
+            : ListValues(text).FirstOrDefault(value => names.Contains(value.Path) && !SopsFile.IsCiphertext(value.Node)).Path;
+
     private static List<string> FindSecretPaths(IEnumerable<(string Path, YamlScalarNode Node)> values) =>
         [.. values.Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
 
@@ -37,16 +57,26 @@ internal static partial class PlainSecrets
     /// <summary>
     /// True if a patch may contain a secret. As in all of Slipway's output, a value counts as secret unless it is known to be harmless.
     /// </summary>
-    public static bool MayBeIn(string patch)
+    public static bool MayBeIn(string patch) => Redact(patch) is not { } shown || shown.Contains(Sensitive.Mask, StringComparison.Ordinal);
+
+    /// <summary>True if a patch may contain a secret that is not made of the given words.</summary>
+    /// <param name="known">The <see cref="ListWords">words</see> of the files that the user keeps in plain text.</param>
+    public static bool MayAddSecret(string patch, IReadOnlySet<string> known) =>
+        MayBeIn(patch) && !ListWords(patch).Except(ListWords(Redact(patch) ?? "")).All(known.Contains);
+
+    /// <summary>Lists a text's runs of letters and digits, which stay the same however a file quotes or indents the text.</summary>
+    public static IEnumerable<string> ListWords(string text) => Word().Matches(text).Select(word => word.Value);
+
+    /// <returns>Null if the patch cannot be parsed, or has a secret that is recognizable even outside a value.</returns>
+    private static string? Redact(string patch)
     {
         try
         {
-            return ConfigRedactor.RedactMessage(patch) != patch
-                || ConfigRedactor.Redact(patch).Contains(Sensitive.Mask, StringComparison.Ordinal);
+            return ConfigRedactor.RedactMessage(patch) == patch ? ConfigRedactor.Redact(patch) : null;
         }
         catch (BadInputException)
         {
-            return true;
+            return null;
         }
     }
 
@@ -90,10 +120,11 @@ internal static partial class PlainSecrets
             return false;
         }
 
-        return SecretPath().IsMatch(path) || IsSecretText(text);
+        return (SecretPath().IsMatch(path) && !VariableReference.MayBeIn(text)) || IsSecretText(text);
     }
 
-    private static bool IsSecretText(string text)
+    /// <summary>True if a text has a key, a login in a URL, or a setting such as <c>password=value</c>.</summary>
+    public static bool IsSecretText(string text)
     {
         var objects = text.Contains("metadata", StringComparison.Ordinal)
             ? SopsFile.ReadDocuments(text).Where(root => root.FindPath("metadata") is not null).ToList()
@@ -142,13 +173,16 @@ internal static partial class PlainSecrets
 
     /// <summary>Matches a password in a URL, and a setting such as TS_AUTHKEY=value or 'password: value'.</summary>
     [GeneratedRegex(
-        $@"://[^\s/:@]+:[^\s/@]+@|{SecretName}[""']? ?(= ?|: +|:(?=""))[""']?(?!true|false|null|ENC\[)\w",
+        $@"://[^\s/:@]+:(?!\$\{{)[^\s/@]+@|{SecretName}[""']? ?(= ?|: +|:(?=""))[""']?(?!true|false|null|ENC\[)\w",
         RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
     )]
     private static partial Regex Login();
 
     [GeneratedRegex(@"^(machine:|cluster:|apiVersion: v1alpha1\b)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex PatchStart();
+
+    [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.CultureInvariant)]
+    private static partial Regex Word();
 
     [GeneratedRegex(@"^ *#(?!ENC\[).*", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex Comment();

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Secrets;
 using Slipway.MachineConfig.Yaml;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
 
@@ -16,15 +17,80 @@ public static class ToolImport
     /// <summary>Imports so that no encrypted value is written in plain text.</summary>
     internal static ImportedSpec Create(string file, string text, IToolFolder folder, SopsReader? sops)
     {
-        if (SopsFile.IsEncrypted(text))
+        var conversion = new ToolConversion(file, text, folder, sops);
+        var isEncrypted = SopsFile.IsEncrypted(text);
+        var copied = isEncrypted ? ImportEncrypted(conversion) : EncryptedValueTracer.Import(conversion);
+
+        // Restoring a template would move its values to cluster.yaml.
+        var imported = isEncrypted ? copied : PatchTemplates.Restore(copied, folder);
+        return imported with { Files = imported.Files.ToDictionary(patch => patch.Key, patch => EscapeCopy(patch.Key, patch.Value)) };
+
+        // Only the restored templates refer to variables.
+        Sensitive EscapeCopy(string path, Sensitive patch) =>
+            patch.Equals(copied.Files.GetValueOrDefault(path)) ? new(ImportedVariables.Escape(patch.Reveal())) : patch;
+    }
+
+    /// <summary>
+    /// Converts the file twice, with its encrypted values and with a mask in their place. A patch that differs gets encrypted. The spec
+    /// cannot be encrypted, so it must not differ.
+    /// </summary>
+    private static ImportedSpec ImportEncrypted(ToolConversion conversion)
+    {
+        var name = Path.GetFileName(conversion.FileName);
+        if (
+            TryImportMasked(conversion) is not { } masked
+            || conversion.Sops?.Invoke(name, conversion.Text, []) is not { } plain
+            || EncryptedValueTracer.Import(conversion with { Text = plain }) is not { } imported
+            || imported.Text != masked.Text
+        )
         {
-            const string Hint = "import the running cluster, or a decrypted copy of this file that you delete afterwards";
+            const string Hint =
+                "import the running cluster. A decrypted copy of this file can be imported too, but its values then appear in plain text "
+                + "in cluster.yaml and the patches";
             throw new BadInputException([
-                Diagnostic.ForFile(file, "the file is encrypted, but a spec cannot be encrypted", "plain text", Hint),
+                Diagnostic.ForFile(
+                    conversion.FileName,
+                    "the spec needs encrypted values of this file, but a spec cannot be encrypted",
+                    "plain text",
+                    Hint
+                ),
             ]);
         }
 
-        return PatchTemplates.Restore(EncryptedValueTracer.Import(new ToolConversion(file, text, folder, sops)), folder);
+        var sources = imported.EncryptedSources.ToDictionary();
+        foreach (var (path, _) in imported.Files.Where(file => !file.Value.Equals(masked.Files.GetValueOrDefault(file.Key))))
+        {
+            sources.TryAdd(path, name);
+        }
+
+        return masked with
+        {
+            Files = imported.Files,
+            EncryptedSources = sources,
+        };
+    }
+
+    private static ImportedSpec? TryImportMasked(ToolConversion conversion)
+    {
+        if (SopsFile.ReadDocuments(conversion.Text) is not [YamlMappingNode root])
+        {
+            return null;
+        }
+
+        root.Children.Remove("sops");
+        foreach (var value in root.AllNodes.OfType<YamlScalarNode>().Where(SopsFile.IsCiphertext).ToList())
+        {
+            value.Value = "encrypted";
+        }
+
+        try
+        {
+            return EncryptedValueTracer.Import(conversion with { Text = YamlOutput.Write(root) });
+        }
+        catch (BadInputException)
+        {
+            return null;
+        }
     }
 }
 

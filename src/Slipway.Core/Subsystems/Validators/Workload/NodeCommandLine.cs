@@ -18,6 +18,11 @@ internal sealed class NodeCommandLine
     {
         var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
         var common = StartScript.Read(validator.Arguments.Source, own.Exports);
+        foreach (var (name, value) in validator.SpecVariables)
+        {
+            _values[name] = value;
+        }
+
         var environment = new Dictionary<string, string>();
         foreach (var (name, value) in validator.Variables.Concat(common.Exports).Concat(own.Exports))
         {

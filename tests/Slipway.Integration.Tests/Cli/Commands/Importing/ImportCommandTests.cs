@@ -57,9 +57,10 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("http://user:word@0.0.0.0:2381", false)]
     public async Task A_URL_with_only_an_address_is_shown_and_may_be_committed(string url, bool isHarmless)
     {
-        var patch = $"cluster: {{etcd: {{extraArgs: {{listen-metrics-urls: \"{url}\"}}}}}}";
+        _variables["URLS"] = url;
+        const string Patch = "cluster: {etcd: {extraArgs: {listen-metrics-urls: \"${URLS}\"}}}";
 
-        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}controlPlane: {{patches: ['{patch}']}}");
+        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}controlPlane: {{patches: ['{Patch}']}}");
 
         Assert.Equal(isHarmless, !File.Exists(_folder["patches/.gitignore"]));
     }
@@ -104,7 +105,7 @@ public sealed class ImportCommandTests : IDisposable
         await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}patches: ['@labels.yaml', '@script.yaml']");
 
         Assert.DoesNotContain("variableFiles", Read("cluster.yaml"), StringComparison.Ordinal);
-        Assert.Contains("echo ${ZONE} fra", Read("patches/script-expanded.yaml"), StringComparison.Ordinal);
+        Assert.Contains("echo $${ZONE} fra", Read("patches/script-expanded.yaml"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -489,6 +490,45 @@ public sealed class ImportCommandTests : IDisposable
         Assert.Contains("key 'kubernetes' is missing", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("10000", false)]
+    [InlineData("${LENGTH}", true)]
+    public async Task A_copy_of_plain_text_is_no_new_secret(string value, bool isIgnored)
+    {
+        _variables["LENGTH"] = "20000";
+
+        var said = await ImportAsync(
+            ExitCodes.Ok,
+            Head + OneNode + $"patches: ['machine: {{udev: {{rules: [''ATTR{{tx_queue_len}}=\"{value}\"'']}}}}']"
+        );
+
+        Assert.Equal(isIgnored, said.Contains("keeps them out of git", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [Trait("Needs", "sops")]
+    [InlineData("data", ExitCodes.Ok)]
+    [InlineData("data|clusterEndpoint", ExitCodes.BadInput)]
+    public async Task Encrypted_data_of_topf_stays_encrypted(string encrypted, int exitCode)
+    {
+        using var sops = new SopsKey();
+        _variables["SLIPWAY_SOPS"] = sops.Program;
+        sops.WriteRule(_folder.Path, $"encrypted_regex: '^({encrypted})$'");
+        Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");
+        Write("all/names.yaml.tpl", "machine:\n  certSANs:\n    - {{ .Data.name }}\n");
+        const string Nodes = "data: {name: hidden.example.org}\nnodes: [{host: cp1, ip: 192.0.2.11, role: control-plane}]";
+        Write("topf.yaml", Head.Replace("endpoint", "clusterEndpoint", StringComparison.Ordinal) + Nodes);
+        await sops.ShellAsync(_folder.Path, "sops encrypt -i topf.yaml");
+
+        await RunAsync(exitCode, "import", "topf.yaml");
+
+        Assert.Equal("", await sops.ShellAsync(_folder.Path, "grep -rl hidden.example.org . || true"));
+        if (exitCode == ExitCodes.Ok)
+        {
+            Assert.Contains("hidden.example.org", await RenderAsync("cp1"), StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task Values_of_patches_stay_out_of_git_and_that_is_said()
     {
@@ -496,7 +536,7 @@ public sealed class ImportCommandTests : IDisposable
 
         var said = await ImportAsync(ExitCodes.Failure, Head + OneNode + "patches: ['machine: {kubelet: ${WORD}}']");
 
-        Assert.Contains("patches/.gitignore keeps them out of git", said, StringComparison.Ordinal);
+        Assert.Contains("a .gitignore keeps them out of git", said, StringComparison.Ordinal);
         Assert.Contains("patches/all.yaml has errors", Read("cluster.yaml"), StringComparison.Ordinal);
         Assert.DoesNotContain(_variables["WORD"], Read("cluster.yaml"), StringComparison.Ordinal);
     }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -6,10 +5,10 @@ namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
 /// Replaces <c>${name}</c> in a patch that is already parsed, so a variable's value is never parsed as YAML. A reference that makes up a
-/// whole value takes the variable's type. A reference inside a longer text or a key becomes text. <c>$${name}</c> is an escape for the
-/// literal <c>${name}</c>. Unknown names are left unchanged.
+/// whole value takes the variable's type. A reference inside a longer text or a key becomes text. Unknown names are left
+/// unchanged.
 /// </summary>
-internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode> values)
+internal sealed class Substitution(IReadOnlyDictionary<string, YamlNode> values)
 {
     /// <summary>
     /// The nodes already processed. A YAML alias leads to the same node again, and an inserted value must not be searched for references.
@@ -18,7 +17,7 @@ internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode>
 
     /// <summary>Lists the names that a text refers to without an escape.</summary>
     public static IEnumerable<string> ListNames(string text) =>
-        Reference().Matches(text).Where(match => !IsEscaped(match)).Select(match => match.Groups["name"].Value);
+        VariableReference.List(text).Select(reference => reference.Name).Where(Variable.IsName);
 
     /// <summary>Changes the node in place, so that its parts keep their lines and columns.</summary>
     /// <returns>The node, or the list or mapping that replaces it.</returns>
@@ -85,31 +84,16 @@ internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode>
 
     private void Interpolate(YamlScalarNode scalar)
     {
-        if (scalar.Value is not { } text || !text.Contains("${", StringComparison.Ordinal))
+        if (scalar.Value is not { } text || !VariableReference.MayBeIn(text))
         {
             return;
         }
 
-        scalar.Value = Reference().Replace(text, Replace);
+        scalar.Value = VariableReference.Fill(text, name => (values.GetValueOrDefault(name) as YamlScalarNode)?.Value);
         if (scalar.Value != text && scalar.Style is not (ScalarStyle.Literal or ScalarStyle.Folded))
         {
             // The result stays text, even if it looks like a number.
             scalar.Style = ScalarStyle.DoubleQuoted;
         }
     }
-
-    private string Replace(Match reference)
-    {
-        if (values.GetValueOrDefault(reference.Groups["name"].Value) is not YamlScalarNode value)
-        {
-            return reference.Value;
-        }
-
-        return IsEscaped(reference) ? reference.Value[1..] : value.Value ?? "";
-    }
-
-    private static bool IsEscaped(Match reference) => reference.Value[1] == '$';
-
-    [GeneratedRegex($@"\$?\$\{{(?<name>{Variable.NamePattern})\}}", RegexOptions.CultureInvariant)]
-    private static partial Regex Reference();
 }

@@ -4,11 +4,16 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Fills the spec's variables into the user's config patches.</summary>
+/// <summary>Fills the spec's variables into the user's config patches and into keys of the spec.</summary>
 /// <param name="shared">The variables that all nodes share.</param>
 /// <param name="known">The names of all variables that any node has.</param>
 internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared, IReadOnlySet<string> known)
 {
+    /// <summary>The references of each text that was searched. Many nodes share a patch.</summary>
+    private readonly Dictionary<PatchSource, List<(YamlScalarNode Scalar, VariableReference Reference)>> _references = [];
+
+    public IReadOnlyDictionary<string, Variable> Shared => shared;
+
     /// <summary>False if a file of variables has errors. It may define any name, so no name is reported as missing.</summary>
     public bool HasAllFiles { get; private init; }
 
@@ -42,7 +47,7 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         var roots = MachineConfigText.Roots(file.Name, file.Text, errors);
         if (errors.Count > 0)
         {
-            errors.ForEach(error => findings.Add(HideAliasName(file, error)));
+            errors.ForEach(findings.Add);
             return variables;
         }
 
@@ -83,13 +88,16 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
             .Where(variable => patch.Text.Contains($"${{{variable.Key}}}", StringComparison.Ordinal))
             .ToDictionary(variable => variable.Key, YamlNode (variable) => variable.Value.ToYaml());
         var errors = new List<Diagnostic>();
-        var roots = used.Count == 0 ? [] : MachineConfigText.Roots(patch.Name, patch.Text, errors);
+        var roots =
+            used.Count == 0 && !patch.Text.Contains("$${", StringComparison.Ordinal)
+                ? []
+                : MachineConfigText.Roots(patch.Name, patch.Text, errors);
         if (roots.Count == 0 || errors.Count > 0)
         {
             return patch;
         }
 
-        var added = ListReferences(roots).Sum(reference => (long)(variables.GetValueOrDefault(reference.Name)?.Text.Length ?? 0));
+        var added = ListReferences(roots).Sum(use => (long)(variables.GetValueOrDefault(use.Reference.Name)?.Text.Length ?? 0));
         if (added > YamlLimits.Default.Characters)
         {
             var message = $"its variables add {added:N0} characters";
@@ -101,74 +109,108 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         return patch with { Text = PositionPreservingYamlWriter.Write(filled) };
     }
 
-    /// <param name="findings">
-    /// Receives an error for a variable that only other nodes have, and a warning for a name that looks misspelled.
-    /// </param>
+    /// <param name="findings">Receives the references without a value.</param>
     public List<PatchSource> FillForNode(IEnumerable<PatchSource> patches, NodeSpec node, ICollection<Diagnostic> findings)
     {
-        if (known.Count == 0)
-        {
-            return [.. patches];
-        }
-
         var variables = Merge([shared, node.Variables]);
-        List<Diagnostic> found = HasAllFiles ? [.. patches.SelectMany(patch => FindUnset(patch, variables, node))] : [];
-        List<PatchSource> filled = [.. patches.Select(patch => Fill(patch, variables, found))];
-        foreach (var finding in found.Where(one => !findings.Contains(one)))
+        return [.. patches.Select(patch => CheckAndFill(patch, variables, node.Name, FaultScope.Configs, findings))];
+    }
+
+    /// <summary>Fills the shared variables into YAML text.</summary>
+    /// <param name="scope">The change that a reference without a value stops.</param>
+    public PatchSource FillShared(PatchSource yaml, string scope, ICollection<Diagnostic> findings) =>
+        CheckAndFill(yaml, shared, "the whole cluster", scope, findings);
+
+    /// <summary>Fills the shared variables into the value of a key.</summary>
+    /// <param name="place">An error at that key.</param>
+    public string FillShared(string text, Diagnostic place, ICollection<Diagnostic> findings)
+    {
+        var unset = VariableReference.List(text).Where(reference => !shared.ContainsKey(reference.Name));
+        AddNew(findings, unset.Select(reference => CheckUnset(reference, text, "the whole cluster", place)));
+        return VariableReference.Fill(text, name => shared.GetValueOrDefault(name)?.Text);
+    }
+
+    private PatchSource CheckAndFill(
+        PatchSource yaml,
+        IReadOnlyDictionary<string, Variable> variables,
+        string owner,
+        string scope,
+        ICollection<Diagnostic> findings
+    )
+    {
+        if (!VariableReference.MayBeIn(yaml.Text))
         {
-            findings.Add(finding);
+            return yaml;
         }
 
+        if (!_references.TryGetValue(yaml, out var uses))
+        {
+            _references[yaml] = uses = [.. ListReferences(MachineConfigText.Roots(yaml.Name, yaml.Text, new List<Diagnostic>()))];
+        }
+
+        List<Diagnostic> tooLarge = [];
+        var filled = Fill(yaml, variables, tooLarge);
+        var unset =
+            from use in uses
+            where !variables.ContainsKey(use.Reference.Name)
+            let place = Diagnostic.At(yaml.Name, use.Scalar, "", "") with
+            {
+                Stops = scope,
+            }
+            select CheckUnset(use.Reference, use.Scalar.Value!, owner, place);
+        AddNew(findings, [.. unset, .. tooLarge]);
         return filled;
     }
 
-    /// <summary>A value that begins with '*' is an alias to YAML, and the parser's finding would quote it.</summary>
-    private static Diagnostic HideAliasName(PatchSource file, Diagnostic error) =>
-        file.Text.Split('\n').ElementAtOrDefault(error.Line - 1)?.ElementAtOrDefault(error.Column - 1) == '*'
-            ? Diagnostic.AtLine(file.Name, error.Line, error.Column, "a value begins with '*'", hint: "put the value in quotes")
-            : error;
+    /// <param name="value">The value that contains the reference.</param>
+    /// <param name="owner">The node or the cluster, for which the variable has no value.</param>
+    /// <returns>Null if the reference is probably meant for another program, such as a shell.</returns>
+    private Diagnostic? CheckUnset(VariableReference reference, string value, string owner, Diagnostic place)
+    {
+        if (!HasAllFiles)
+        {
+            return null;
+        }
+
+        if (known.Contains(reference.Name))
+        {
+            return place with
+            {
+                Message = $"the variable {reference.Name} has no value for {owner}",
+                Hint = "give it a default under the spec's own 'variables', or set it for each node",
+                Stops = null,
+            };
+        }
+
+        var similar = DidYouMean.Suggest(reference.Name, known) is { } name ? $"did you mean '{name}'?" : null;
+        if (VariableReference.IsBlock(value))
+        {
+            var message = $"{reference} is not a variable of the spec, so it stays as it is";
+            return similar is null ? null : place with { Severity = Severity.Warning, Message = message, Hint = similar, Stops = null };
+        }
+
+        // The rest of a shell's form is not shown, because a default may be a password.
+        var isName = Variable.IsName(reference.Name);
+        var fix = isName ? similar ?? "define it under 'variables' or 'variableFiles'." : "define a variable, and write only its name.";
+        return place with
+        {
+            Message = isName ? $"{reference} is not a variable of the spec" : "a reference has more than a variable's name",
+            Hint = $"{fix} For the literal text, double the dollar sign",
+            SentText = new($"{reference}"),
+        };
+    }
+
+    private static void AddNew(ICollection<Diagnostic> findings, IEnumerable<Diagnostic?> found)
+    {
+        foreach (var finding in found.OfType<Diagnostic>().Where(one => !findings.Contains(one)))
+        {
+            findings.Add(finding);
+        }
+    }
 
     /// <summary>Lists a reference once for each alias that leads to it.</summary>
-    private static IEnumerable<(YamlScalarNode Scalar, string Name)> ListReferences(IEnumerable<YamlNode> roots) =>
+    private static IEnumerable<(YamlScalarNode Scalar, VariableReference Reference)> ListReferences(IEnumerable<YamlNode> roots) =>
         from scalar in roots.SelectMany(root => root.AllNodes).OfType<YamlScalarNode>()
-        from name in Substitution.ListNames(scalar.Value ?? "")
-        select (scalar, name);
-
-    private IEnumerable<Diagnostic> FindUnset(PatchSource patch, Dictionary<string, Variable> variables, NodeSpec node)
-    {
-        if (!patch.Text.Contains("${", StringComparison.Ordinal))
-        {
-            yield break;
-        }
-
-        var roots = MachineConfigText.Roots(patch.Name, patch.Text, new List<Diagnostic>());
-        foreach (var (scalar, name) in ListReferences(roots).Where(reference => !variables.ContainsKey(reference.Name)))
-        {
-            if (known.Contains(name))
-            {
-                var fix = $"set it under 'variables' of {node.Name}, or give it a default under the spec's own 'variables'";
-                yield return Diagnostic.At(patch.Name, scalar, "", $"the variable {name} has no value for {node.Name}", hint: fix);
-            }
-            else if (SuggestName(name, scalar) is { } hint)
-            {
-                var message = $"${{{name}}} is not a variable of the spec, so it stays as it is";
-                var warning = Diagnostic.At(patch.Name, scalar, "", message, hint: hint);
-                yield return warning with
-                {
-                    Severity = Severity.Warning,
-                };
-            }
-        }
-    }
-
-    /// <returns>Null if the reference is probably meant for another program, such as a shell.</returns>
-    private string? SuggestName(string name, YamlScalarNode scalar)
-    {
-        if (DidYouMean.Suggest(name, known) is { } similar)
-        {
-            return $"did you mean '{similar}'?";
-        }
-
-        return scalar.Value == $"${{{name}}}" ? $"define {name} under 'variables'" : null;
-    }
+        from reference in VariableReference.List(scalar.Value ?? "")
+        select (scalar, reference);
 }

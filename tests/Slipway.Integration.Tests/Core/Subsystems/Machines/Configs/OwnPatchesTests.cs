@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
 using Slipway.Cli;
 using Slipway.Core.Files;
 using Slipway.Core.Secrets;
 using Slipway.Core.Support;
 using Slipway.Testing.Credentials;
+using Slipway.Testing.Kernel;
 using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Integration.Tests.Core.Subsystems.Machines.Configs;
@@ -35,7 +37,8 @@ public sealed class OwnPatchesTests : IDisposable
     [InlineData("25", "${v}0", "maxPods: \"250\"")]
     [InlineData("'{a: b} # c'", "${v}", "{a: b} # c")]
     [InlineData("'${w}'", "x${v}", "x${w}")]
-    [InlineData("a", "$${v} ${v} ${HOME} $${HOME}", "${v} a ${HOME} $${HOME}")]
+    [InlineData("a", "$${v} ${v} $${HOME} $${v:-b}", "${v} a ${HOME} ${v:-b}")]
+    [InlineData("a", "|\n        $${v} ${v} ${HOME} $${HOME}\n        b", "${v} a ${HOME} $${HOME}")]
     public async Task A_value_is_data_and_keeps_its_type(string value, string use, string expected)
     {
         WriteSpec($"variables: {{v: {value}, w: other}}", $"machine:\n  kubelet:\n    extraConfig:\n      maxPods: {use}\n");
@@ -63,7 +66,7 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_variable_that_only_another_node_has_is_an_error_and_a_typo_is_a_warning()
+    public async Task A_variable_that_only_another_node_has_is_an_error_and_a_typo_gets_a_suggestion()
     {
         WriteSpec("", "machine: {env: {A: '${rack}', B: '${rakc}'}}", ofWorker: "{rack: 7}");
 
@@ -74,15 +77,60 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("${ntp_server}", true)]
-    [InlineData("${HOME}/bin", false)]
-    public async Task An_unknown_name_is_reported_if_it_is_the_whole_value(string value, bool isReported)
+    [InlineData("", "${token}", "${token} is not a variable")]
+    [InlineData("variables: {zone: fra}", "ntp.${region}.example", "${region} is not a variable")]
+    [InlineData("variables: {zone: fra}", "ntp.${zone:-hunter2}.example", "more than a variable's name")]
+    public async Task A_reference_without_a_value_is_an_error(string variables, string value, string expected)
     {
-        WriteSpec("variables: {zone: fra}", $"machine: {{env: {{A: '{value}'}}}}");
+        WriteSpec(variables, $"machine: {{env: {{A: '{value}'}}}}");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Matches($"patch.yaml:1:.*error: .*{Regex.Escape(expected)}", said);
+        Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("https://rpc.example/?api-key=${v}", "abc")]
+    [InlineData("${v}", "https://rpc.example/?api-key=abc")]
+    public async Task The_URL_of_the_stake_source_accepts_a_variable(string url, string value)
+    {
+        const string Filtered = "  - {name: w2, address: 192.0.2.22, role: worker, install: {disk: /dev/sda}, profile: agave}";
+        var keys = $"{Filtered}\nvariableFiles: [values.yaml]\nxdp: {{mode: observe, stake: {{rpc: '{url}'}}}}";
+        WriteSpec(keys, "machine: {env: {A: b}}", talos: "v1.13.9, installer: registry.example/installer:v1.13.9");
+
+        File.WriteAllText(_folder["values.yaml"], $"v: '{value}'");
+        Assert.Contains("https://rpc.example/?api-key=abc", await RenderAsync("w2"), StringComparison.Ordinal);
+
+        File.WriteAllText(_folder["values.yaml"], "other: a");
+        Assert.Contains("xdp.stake.rpc: ${v} is not a variable", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "machine: {registries: {config: {r.example: {auth: {password:hunter2}}}}}")]
+    [InlineData("daemon: {token:hunter2}", "machine: {env: {A: b}}")]
+    [InlineData("daemon: token:hunter2", "machine: {env: {A: b}}")]
+    public async Task A_password_without_a_blank_after_its_colon_is_not_quoted(string keys, string patch)
+    {
+        WriteSpec(keys, patch);
+
+        Assert.DoesNotContain("hunter2", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Needs", "git")]
+    [InlineData("machine: {registries: {config: {r.example: {auth: {password: '${PAT}'}}}}}")]
+    [InlineData("machine: {registries: {mirrors: {r.example: {endpoints: ['https://nodes:${PAT}@m.example']}}}}")]
+    public async Task The_warning_about_a_password_names_the_file_that_has_its_value(string patch)
+    {
+        Programs.Run("git", "init", "-q", _folder.Path);
+        File.WriteAllText(_folder["values.yaml"], "PAT: hunter2hunter2\n");
+        WriteSpec("variableFiles: [values.yaml]", patch);
 
         var said = await RunAsync(ExitCodes.Ok, "validate");
 
-        Assert.Equal(isReported, said.Contains("is not a variable of the spec", StringComparison.Ordinal));
+        Assert.Contains("values.yaml: warning: this file has a secret (PAT)", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("patch.yaml", said, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -302,7 +350,7 @@ public sealed class OwnPatchesTests : IDisposable
     private string ReadExport() =>
         string.Concat(Directory.GetFiles(_folder["exported"], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
 
-    private async Task<string> RenderAsync()
+    private async Task<string> RenderAsync(string node = "w1")
     {
         var run = await CliRun.StartAsync(
             TimeProvider.System,
@@ -312,7 +360,7 @@ public sealed class OwnPatchesTests : IDisposable
             "config",
             "render",
             "--node",
-            "w1",
+            node,
             "--show-secrets"
         );
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);

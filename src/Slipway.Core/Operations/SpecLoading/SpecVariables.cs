@@ -1,0 +1,69 @@
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Spec.Formats;
+
+namespace Slipway.Core.Preparing;
+
+/// <summary>Fills the shared variables into the keys of the spec that can hold a credential.</summary>
+/// <param name="file">The name of cluster.yaml in findings.</param>
+internal sealed class SpecVariables(UserVariables variables, string file, ICollection<Diagnostic> findings)
+{
+    public ClusterSpec Fill(ClusterSpec spec) =>
+        spec.IsLiteral
+            ? spec
+            : spec with
+            {
+                IsLiteral = true,
+                Cilium = Fill(spec.Cilium),
+                Xdp = spec.Xdp with { Stake = Fill(spec.Xdp.Stake) },
+                Validators = [.. spec.Validators.Select(Fill)],
+            };
+
+    private CiliumSpec Fill(CiliumSpec cilium) =>
+        cilium with
+        {
+            PlacedValues = cilium.PlacedValues is { } values
+                ? variables.FillShared(new PatchSource(file, values), FaultScope.CiliumValues, findings).Text
+                : null,
+            Chart = cilium.Chart with { Location = FillText(cilium.Chart.Location, "cilium.chart", FaultScope.CiliumValues) },
+        };
+
+    private StakeSpec? Fill(StakeSpec? stake)
+    {
+        const string Key = "xdp.stake.rpc";
+        if (stake?.UnfilledRpc is not { } written)
+        {
+            return stake;
+        }
+
+        var url = FillText(written, Key, FaultScope.Configs);
+        if (Substitution.ListNames(written).Any(name => !variables.Shared.ContainsKey(name)))
+        {
+            return stake;
+        }
+
+        if (!SolanaFormats.IsRpcUrl(url))
+        {
+            findings.Add(Diagnostic.At(file, null, Key, "with its variables, this is not a valid URL", SolanaFormats.Rpc.Expected));
+            return stake;
+        }
+
+        return new StakeSpec { Rpc = new Uri(url) };
+    }
+
+    private ValidatorSpec Fill(ValidatorSpec validator, int index)
+    {
+        var used = validator.NodeArguments.Values.Prepend(validator.Arguments).SelectMany(arguments => arguments.Used).ToHashSet();
+        var scope = FaultScope.Validator(validator.Name);
+        return validator with
+        {
+            Variables = validator.Variables.ToDictionary(
+                variable => variable.Key,
+                variable => FillText(variable.Value, $"validators[{index}].variables.{variable.Key}", scope)
+            ),
+            SpecVariables = variables.Shared.Where(one => used.Contains(one.Key)).ToDictionary(one => one.Key, one => one.Value.Text),
+        };
+    }
+
+    private string FillText(string text, string key, string scope) =>
+        variables.FillShared(text, Diagnostic.At(file, null, key, "") with { Stops = scope }, findings);
+}
