@@ -115,7 +115,8 @@ internal sealed partial class PairScenario
         {
             Nodes = [.. ((string[])["cp1", "w1", "w2"]).Select(name => Entry.For(name, _site.AddMachine(_spec.Talos), true))],
         };
-        var blank = await ExecuteAsync(["up", "--trust-fingerprint", $"cp1={_site.Machines[0].Fingerprint}"]);
+        var trusted = _spec.Nodes.Zip(_site.Machines, (node, machine) => $"{node.Name}={machine.Fingerprint}");
+        var blank = await ExecuteAsync(["up", .. trusted.SelectMany(pair => new[] { "--trust-fingerprint", pair })]);
         if (blank.ExitCode != 0)
         {
             _story.Fault("day 0 failed");

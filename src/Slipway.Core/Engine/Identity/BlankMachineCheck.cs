@@ -22,14 +22,16 @@ public static partial class BlankMachineCheck
     /// <summary>
     /// Returns the reason why an operator must confirm the machine's fingerprint first, or null if it may get its config.
     /// </summary>
-    public static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, ClusterObservation cluster, bool isBootstrapped)
+    public static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, ClusterObservation cluster, bool isBootstrapped) =>
+        Find(node, seen, FindReasonToConfirm(node, cluster, isBootstrapped));
+
+    private static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, string? reason)
     {
         if (seen.Fingerprint is not { } found || seen.Mode == NodeMode.Configured || found == node.MaintenanceFingerprint)
         {
             return null;
         }
 
-        var reason = FindReasonToConfirm(node, cluster, isBootstrapped);
         return reason is null ? null : new UnprovenMachine(node, found, reason) { Address = seen.Machine.Lease ?? node.Address };
     }
 
@@ -39,14 +41,18 @@ public static partial class BlankMachineCheck
         return
         [
             .. nodes
-                .Select(node =>
-                    observed.Nodes.TryGetValue(node.Name, out var seen)
-                        // A worker that Slipway has just wiped is treated as new, even if its Node was kept.
-                        ? Find(node, seen, observed.Cluster, isBootstrapped && !observed.Local.Wiped.Contains(node.Name))
-                        : null
-                )
+                .Select(node => observed.Nodes.TryGetValue(node.Name, out var seen) ? Find(node, seen, FindReason(node)) : null)
                 .OfType<UnprovenMachine>(),
         ];
+
+        string? FindReason(NodeSpec node)
+        {
+            // A worker that Slipway has just wiped needs no confirmation, even if its Node was kept.
+            var isJustWiped = observed.Local.Wiped.Contains(node.Name);
+            const string OfValidator = "the spec has no fingerprint for it (required for a node that gets a validator's staked key)";
+            return FindReasonToConfirm(node, observed.Cluster, isBootstrapped && !isJustWiped)
+                ?? (spec.GetsKeys(node) && !isJustWiped ? OfValidator : null);
+        }
     }
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>

@@ -10,6 +10,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private bool IsControlPlane => Node.Role == NodeRole.ControlPlane;
 
+    private bool GetsKeys => Spec.GetsKeys(Node);
+
     /// <summary>True for a control plane that the current etcd does not list.</summary>
     public bool IsUnlisted =>
         IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
@@ -37,7 +39,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>True if the node is a control plane and etcd has no quorum. The node can then be neither removed nor replaced.</summary>
     public bool LacksQuorum => IsControlPlane && Observed.Cluster is { Etcd: null or [], ApiReady: false } && !Observed.Local.IsDayZero;
 
-    public NextStep Reprovision => new(IsControlPlane ? WithFingerprint : "run", AdvisedCommand.Reprovision(Node.Name, IsControlPlane));
+    public NextStep Reprovision => new(GetsKeys ? WithFingerprint : "run", AdvisedCommand.Reprovision(Node.Name, GetsKeys));
 
     /// <summary>The advice for a node whose machine is permanently lost.</summary>
     public NextStep WayOut
@@ -63,7 +65,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             .Or(NextStep.Do(CorrectAddress, "otherwise correct the address in the spec"));
 
     public NextStep KeepRole =>
-        $"set its role back in the spec; to change the role, then run 'slipway node remove {Node.Name}' and 'slipway node add'";
+        $"set its role back in the spec; to change the role, then run 'slipway node remove {Node.Name} --reboot' and 'slipway node add'";
 
     public NextStep CorrectEntry =>
         NextStep.Do(
@@ -81,7 +83,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
         // Suggest 'up' for this node alone if a run for the whole cluster would stop before installing it. That happens if another machine
         // is unconfirmed, or if a control plane cannot reboot until etcd has three members.
-        var pinned = Spec.Nodes.Where(other => other.Role == NodeRole.ControlPlane || other.MaintenanceFingerprint is not null);
+        var pinned = Spec.Nodes.Where(other => Spec.GetsKeys(other) || other.MaintenanceFingerprint is not null);
         var hasUnconfirmed = BlankMachineCheck.Find(Spec, pinned, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
         var up = hasUnconfirmed || isThird ? AdvisedCommand.UpNode(Node.Name) : AdvisedCommand.Up;
@@ -199,7 +201,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private NextStep Replace(string condition, string? address) =>
         new(
-            $"{condition}, {(MayVote ? "switch the old machine off and " : "")}{(IsControlPlane ? WithFingerprint : "run")}",
-            AdvisedCommand.ReplaceNode(Node.Name, address, MayVote, IsControlPlane)
+            $"{condition}, {(MayVote ? "switch the old machine off and " : "")}{(GetsKeys ? WithFingerprint : "run")}",
+            AdvisedCommand.ReplaceNode(Node.Name, address, MayVote, GetsKeys)
         );
 }

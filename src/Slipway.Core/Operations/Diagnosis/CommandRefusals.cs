@@ -101,8 +101,8 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
             && command.IsFullUp
             && plan.Actions.Any(action => action.Cost is ActionCost.Reboot or ActionCost.Upgrade);
 
-        // For a new control plane, 'up' only asks for the fingerprint.
-        var asksForFingerprint = condition.State == NodeState.New && node is { Role: NodeRole.ControlPlane, MaintenanceFingerprint: null };
+        // For a new node that gets keys, 'up' only asks for the fingerprint.
+        var asksForFingerprint = condition.State == NodeState.New && node.MaintenanceFingerprint is null && Spec.GetsKeys(node);
         var isAwaited = condition.State == NodeState.Unknown;
         return stopsReboots || !(isAwaited || asksForFingerprint || SkippedNodes.IsSkipped(scoped, condition));
     }

@@ -79,12 +79,12 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
     }
 
     /// <summary>
-    /// True if it is normal that the machine needs a confirmation: Slipway has wiped it, or it is a new control plane without a fingerprint
+    /// True if it is normal that the machine needs a confirmation: Slipway has wiped it, or it is a new node without a fingerprint
     /// in the spec. In any other case, another machine may have taken the node's address.
     /// </summary>
-    private static bool IsConfirmationExpected(NodeCondition condition, ObservedState observed) =>
+    private bool IsConfirmationExpected(NodeCondition condition, ObservedState observed) =>
         observed.Local.Wiped.Contains(condition.Node.Name)
-        || condition is { State: NodeState.New, Node: { Role: NodeRole.ControlPlane, MaintenanceFingerprint: null } };
+        || (condition is { State: NodeState.New, Node.MaintenanceFingerprint: null } && desired.Spec.GetsKeys(condition.Node));
 
     private NextStep SuggestConfirmation(IReadOnlyList<UnprovenMachine> unproven, IReadOnlyList<NodeCondition> conditions, string text)
     {

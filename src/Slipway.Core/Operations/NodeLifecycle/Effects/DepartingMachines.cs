@@ -13,7 +13,7 @@ internal static class DepartingMachines
     /// <returns>The node with the new fingerprint; null if its spec entry can be used unchanged.</returns>
     public static async Task<NodeSpec?> PinToBlankMachineAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
-        if (node.Role == NodeRole.ControlPlane)
+        if (readOnly.Desired.Spec.GetsKeys(node))
         {
             return null;
         }
@@ -79,8 +79,12 @@ internal static class DepartingMachines
         ChangeRefusal? planRefusal
     )
     {
-        var live = departures.Where(departure => !departure.IsDead && spec.Nodes.Any(known => known.Name == departure.Node.Name)).ToList();
-        var conditions = NodeCondition.DecideAll(spec, live.Select(departure => departure.Node), planned.Facts.Snapshot());
+        var observed = planned.Facts.Snapshot();
+        var live = departures
+            .Where(departure => !departure.IsDead && !new DepartureState(departure, observed).IsPoweredOff)
+            .Where(departure => spec.Nodes.Any(known => known.Name == departure.Node.Name))
+            .ToList();
+        var conditions = NodeCondition.DecideAll(spec, live.Select(departure => departure.Node), observed);
         if (conditions.FirstOrDefault(condition => IsAbsent(condition, planned.Facts.Cluster)) is { } absent)
         {
             var reason = absent.IsSilent && planRefusal is null ? FailureReason.Unreachable : FailureReason.Unsafe;

@@ -51,7 +51,8 @@ internal sealed class NodeReplacement(
             proposal = DepartureRecord.AddTo(proposal, [name]);
         }
 
-        return node.Role == NodeRole.ControlPlane ? RequireConfirmedFingerprint(proposal, machine) : proposal;
+        var keys = node.Role == NodeRole.ControlPlane ? "all keys of the cluster" : "a validator's staked key";
+        return readOnly.Desired.Spec.GetsKeys(node) ? RequireConfirmedFingerprint(proposal, machine, keys) : proposal;
     }
 
     /// <summary>Observes the machine that replaces the old one, without expecting any identity or fingerprint.</summary>
@@ -210,7 +211,7 @@ internal sealed class NodeReplacement(
         return await BuildDraftAsync(text, $"{draft.Summary}; {move.Summary}");
     }
 
-    private Proposal RequireConfirmedFingerprint(Proposal proposal, NewMachine machine)
+    private Proposal RequireConfirmedFingerprint(Proposal proposal, NewMachine machine, string keys)
     {
         if (machine.Seen is not { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint })
         {
@@ -221,13 +222,13 @@ internal sealed class NodeReplacement(
         var confirmation = $"{name}={fingerprint}";
         return proposal with
         {
-            Notes = [$"The machine at {address} gets all keys of the cluster. Compare its fingerprint with its console: {fingerprint}"],
-            Unconfirmed = fingerprints.Contains(confirmation) ? proposal.Unconfirmed : FingerprintNotConfirmed(address, confirmation),
+            Notes = [$"The machine at {address} gets {keys}. Compare its fingerprint with its console: {fingerprint}"],
+            Unconfirmed = fingerprints.Contains(confirmation) ? proposal.Unconfirmed : FingerprintNotConfirmed(address, confirmation, keys),
         };
     }
 
-    private SlipwayException FingerprintNotConfirmed(string address, string confirmation) =>
-        new(FailureReason.Unsafe, $"the machine at {address} would get all keys of the cluster, and no one has confirmed its fingerprint")
+    private SlipwayException FingerprintNotConfirmed(string address, string confirmation, string keys) =>
+        new(FailureReason.Unsafe, $"the machine at {address} would get {keys}, and no one has confirmed its fingerprint")
         {
             IsPlannedStop = true,
             Node = name,
