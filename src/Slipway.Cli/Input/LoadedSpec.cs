@@ -13,6 +13,9 @@ namespace Slipway.Cli.Input;
 /// <param name="File">The path as the user wrote it.</param>
 internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder Files)
 {
+    /// <summary>The errors in the spec's files and variables, which were shown as warnings.</summary>
+    public IReadOnlyList<Diagnostic> Errors { get; private init; } = [];
+
     /// <summary>True if -f names a spec or the default file is not empty. Used by commands that also work without a spec.</summary>
     public static bool Exists(CommandContext context) =>
         context.Settings.File is not null || HasContent(context.FullPath(GlobalOptions.DefaultFile));
@@ -58,6 +61,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder File
         return loaded with
         {
             Spec = spec,
+            Errors = errors,
         };
     }
 }

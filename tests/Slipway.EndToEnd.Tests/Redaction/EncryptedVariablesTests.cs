@@ -1,7 +1,9 @@
 using System.Net;
+using System.Security.Cryptography;
 using Slipway.Cli;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Rehearse;
+using Slipway.EndToEnd.Tests.Upgrades;
 using Slipway.Testing.Credentials;
 using Slipway.Testing.Simulation.Commands;
 
@@ -42,7 +44,6 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         "cilium diff",
         "validator arguments",
         "validator status",
-        "validator logs main",
         "rollback --dry-run",
         "monitoring",
         "export",
@@ -85,6 +86,10 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
 
         await _lab.ChangeSpecAsync(spec => spec.Replace(_values["helm"], "\"${helm}\""), Cancel);
         await RunAsync("up --yes -v --progress plain", ExitCodes.Ok);
+        var key = $"--from-literal=identity.json=[{string.Join(',', RandomNumberGenerator.GetBytes(64))}]";
+        await new UpgradeLab(_lab).KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
+        await _lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
+        await RunAsync("validator logs main", ExitCodes.Ok);
         foreach (var command in s_commands)
         {
             await RunAsync(command);

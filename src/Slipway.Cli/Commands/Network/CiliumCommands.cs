@@ -10,6 +10,7 @@ using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 using Spectre.Console;
 
@@ -35,7 +36,12 @@ internal sealed class CiliumValuesCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _) = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var (spec, file, _) = loaded;
+        if (loaded.Errors.Count > 0 && VariableReference.MayBeIn(spec.Cilium.PlacedValues ?? ""))
+        {
+            throw new BadInputException(loaded.Errors);
+        }
         var findings = CiliumValues.Check(spec, file);
         DiagnosticsView.WriteOrThrow(context.Output, findings);
         var reveal = context.Get(_reveal);

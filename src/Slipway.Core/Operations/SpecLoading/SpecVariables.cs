@@ -24,7 +24,12 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
             PlacedValues = cilium.PlacedValues is { } values
                 ? variables.FillShared(new PatchSource(file, values), FaultScope.CiliumValues, findings).Text
                 : null,
-            Chart = cilium.Chart with { Location = FillText(cilium.Chart.Location, "cilium.chart", FaultScope.CiliumValues) },
+            Chart = cilium.Chart is { Kind: ChartSourceKind.Repository, Location: var url }
+                ? cilium.Chart with
+                {
+                    Location = FillText(url, "cilium.chart.repository", FaultScope.CiliumValues),
+                }
+                : cilium.Chart,
         };
 
     private StakeSpec? Fill(StakeSpec? stake)

@@ -90,6 +90,16 @@ public sealed class OwnPatchesTests : IDisposable
         Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Helm_values_are_not_printed_with_a_reference_that_has_no_value()
+    {
+        WriteSpec("", "machine: {env: {A: b}}");
+        const string Values = "v1.20.6, values: {azure: {clientSecret: '${lost}'}}";
+        File.WriteAllText(_folder["cluster.yaml"], File.ReadAllText(_folder["cluster.yaml"]).Replace("v1.20.6", Values));
+
+        Assert.Contains("${lost} is not a variable", await RunAsync(ExitCodes.BadInput, "cilium", "values"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("https://rpc.example/?api-key=${v}", "abc")]
     [InlineData("${v}", "https://rpc.example/?api-key=abc")]
