@@ -97,6 +97,15 @@ internal static class KubernetesObjects
                 )
         );
 
+    private static bool ResemblesValidator(JsonNode container)
+    {
+        string[] clients = ["firedancer", "frankendancer", "fdctl", "agave-validator", "solana-validator"];
+        var limits = container["resources"]?["limits"] as JsonObject ?? [];
+        var program = $"{container["image"]} {container["command"]} {container["args"]}";
+        return limits.Any(limit => limit.Key.StartsWith("hugepages-", StringComparison.Ordinal))
+            || clients.Any(client => program.Contains(client, StringComparison.OrdinalIgnoreCase));
+    }
+
     private static Dictionary<string, string> Labels(JsonObject item) =>
         (item["metadata"]?["labels"] as JsonObject ?? []).ToDictionary(label => label.Key, label => $"{label.Value}");
 
@@ -114,6 +123,10 @@ internal static class KubernetesObjects
             IsMirror = pod["metadata"]?["annotations"]?["kubernetes.io/config.mirror"] is not null,
             HasEmptyDir = Items(pod["spec"]?["volumes"]).Any(volume => volume["emptyDir"] is not null),
             HasHostNetwork = (bool?)pod["spec"]?["hostNetwork"] ?? false,
+            ResemblesValidator = Items(pod["spec"]?["containers"]).Any(ResemblesValidator),
+            IsIdle =
+                Items(pod["status"]?["containerStatuses"]).ToList() is [_, ..] statuses
+                && statuses.TrueForAll(status => (status["state"]?["waiting"] ?? status["state"]?["terminated"]) is not null),
             Labels = Labels(pod),
             IsOfCilium =
                 (string?)pod["metadata"]?["namespace"] == CiliumPlanner.ReleaseNamespace

@@ -23,6 +23,12 @@ public sealed record NodePod
 
     public bool HasHostNetwork { get; init; }
 
+    /// <summary>True if a container requests huge pages, or if its image or command names a Solana client.</summary>
+    internal bool ResemblesValidator { get; init; }
+
+    /// <summary>True if the kubelet reports that none of the pod's containers is running.</summary>
+    internal bool IsIdle { get; init; }
+
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>

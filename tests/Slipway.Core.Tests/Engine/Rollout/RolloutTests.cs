@@ -153,7 +153,12 @@ public sealed class RolloutTests : FourWorkers
         Assert.Empty(Work.Log);
 
         var set = StatefulSet("w2");
-        set.Content["spec"]!["replicas"] = way == "scaled to 0" ? 0 : 1;
+        if (way == "scaled to 0")
+        {
+            set.Content["spec"]!["replicas"] = 0;
+            Work.Pods.Remove("w2");
+        }
+
         await World.ApplyAsync(set, Cancel);
         World.Options = World.Options with
         {

@@ -99,6 +99,15 @@ internal static class ValidatorGateMessages
     public static SlipwayException Silent(NodeSpec node, string found) =>
         NoWindow(node, FailureReason.Unsafe, "its validator does not say when it is leader", found, UnwellHint);
 
+    public static SlipwayException CannotBeQueried(NodeSpec node, string reason, string advice) =>
+        NoWindow(
+            node,
+            FailureReason.Unsafe,
+            "Slipway cannot see the leader schedule of its validator",
+            $"it {reason}",
+            RetryWith(SkipWindow, $"choose a time without leader slots yourself, and then add {SkipWindow}. Otherwise, {advice}")
+        );
+
     public static SlipwayException LacksMethods(NodeSpec node, ClientBuild build, IEnumerable<string> methods) =>
         NoWindow(
             node,

@@ -16,6 +16,7 @@ internal static class ValidatorFault
             { MissingIdentity: { } missing } => missing,
             { RecordFault: { } fault, State: ValidatorState.Stopped or ValidatorState.Absent } => fault.Advice,
             { State: ValidatorState.Absent } => new($"no validator is deployed on {report.Node}", NextStep.Run(AdvisedCommand.Up)),
+            { QueryAdvice: { } advice } => new($"the validator of {report.Node} {report.Detail}", advice),
             { IsEnding: true } => new($"the pod of {report.Node} is ending", logs),
             { State: ValidatorState.CaughtUp, Delinquent: true } => new($"the validator of {report.Node} is delinquent", logs),
             { State: ValidatorState.CaughtUp } => new($"the validator of {report.Node} does not tell who votes", logs),

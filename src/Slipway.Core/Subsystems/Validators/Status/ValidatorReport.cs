@@ -124,6 +124,9 @@ public sealed record ValidatorReport
     /// <summary>True if the pod is terminating.</summary>
     internal bool IsEnding { get; init; }
 
+    /// <summary>How to make the validator observable, if a pod of the operator is the only sign of it; otherwise null.</summary>
+    internal string? QueryAdvice { get; init; }
+
     /// <summary>True if the node's holder record names it as the holder.</summary>
     internal bool ClaimsIdentity { get; init; }
 

@@ -328,6 +328,11 @@ internal sealed class ValidatorGate(
             throw ValidatorGateMessages.NeedsNoRestart(node, ValidatorGateMessages.Stands(spec.ValidatorOn(node.Name)));
         }
 
+        if (own.QueryAdvice is { } advice)
+        {
+            throw ValidatorGateMessages.CannotBeQueried(node, own.Reason, advice);
+        }
+
         var rpc = await clients.FindAsync(node, cancellationToken);
         var build = ClientBuild.ForClient(node.Client);
         if (await rpc.FindMissingMethodsAsync(build.MissingRpcMethods, cancellationToken) is [_, ..] missing)

@@ -5,11 +5,13 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Queries the RPC of one validator. <see cref="ValidatorRpcFinder"/> creates the instances.</summary>
+/// <param name="checkOtherPods">Determines the status if the node has neither an RPC nor a gossip socket. Null means absent.</param>
 internal sealed class ValidatorRpc(
     ClientShell shell,
     PolicySpec policies,
     TimeProvider time,
-    Func<CancellationToken, Task<ValidatorRpc?>>? findWitness = null
+    Func<CancellationToken, Task<ValidatorRpc?>>? findWitness = null,
+    Func<CancellationToken, Task<ValidatorStatus>>? checkOtherPods = null
 )
 {
     /// <summary>
@@ -65,7 +67,7 @@ internal sealed class ValidatorRpc(
         var isRefused = sockets is not null && identity.Problem?.EndsWith("Connection refused", StringComparison.Ordinal) == true;
         return (mayRun, isRefused) switch
         {
-            (false, _) => ValidatorStatus.Absent,
+            (false, _) => checkOtherPods is null ? ValidatorStatus.Absent : await checkOtherPods(cancellationToken),
             (_, false) => ValidatorStatus.NoAnswer(identity.Problem),
             _ when shell.Pod is null => ValidatorStatus.NoAnswer($"it is starting, or has no RPC on port {Port}"),
             _ => ValidatorStatus.Loading,

@@ -46,7 +46,8 @@ internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, 
         var set = sets.WantedOn(node).FirstOrDefault();
         var shell = new ClientShell(kubernetes, set, async token => (await agents.FindAsync([node], token))[0].Agent);
         await shell.ReadPodAsync(cancellationToken);
-        return new(shell, spec.Policies, time, FindWitnessAsync);
+        var isDeployedBySlipway = set is not null || sets.Any(other => other.Node == node.Name && other.IsStoppedOnPurpose);
+        return new(shell, spec.Policies, time, FindWitnessAsync, isDeployedBySlipway ? null : token => CheckOtherPodsAsync(node, token));
 
         async Task<ValidatorRpc?> FindWitnessAsync(CancellationToken token)
         {
@@ -63,6 +64,22 @@ internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, 
             }
 
             return null;
+        }
+    }
+
+    private async Task<ValidatorStatus> CheckOtherPodsAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var registered = new ClusterObservation { Nodes = await kubernetes.NodesAsync(cancellationToken) }.NodeFor(node);
+            var pods = await kubernetes.PodsAsync(registered?.Name ?? node.Name, cancellationToken);
+            return OperatorPods.FindPossibleValidator(pods, spec.Policies) is { } pod
+                ? ValidatorStatus.Unreachable($"{pod}", OperatorPods.Advise(pod, spec.Policies))
+                : ValidatorStatus.Absent;
+        }
+        catch (SlipwayException error)
+        {
+            return new(ValidatorState.Silent, $"cannot be looked up: {error.Message}");
         }
     }
 }

@@ -26,11 +26,18 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 
     public static ValidatorStatus NoAnswer(string? problem) => new(ValidatorState.Silent, $"does not respond: {problem}");
 
+    /// <param name="pod">The operator's pod that may be a validator.</param>
+    public static ValidatorStatus Unreachable(string pod, string advice) =>
+        new(ValidatorState.Silent, $"cannot be queried: the pod {pod} runs, but no RPC responds") { QueryAdvice = advice };
+
     public static ValidatorStatus NotVoting(long lag) =>
         new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag, HasStoppedVoting = true };
 
     /// <summary>True if the validator has a StatefulSet that Slipway generated.</summary>
     public bool IsDeployed { get; init; }
+
+    /// <summary>How to make the validator observable. Set only if a pod of the operator is the only sign of a validator.</summary>
+    public string? QueryAdvice { get; private init; }
 
     public string? Identity { get; init; }
 

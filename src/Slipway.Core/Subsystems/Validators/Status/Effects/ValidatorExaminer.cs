@@ -123,6 +123,7 @@ internal sealed class ValidatorExaminer(
             Pod = pod,
             Loss = status.Identity is null ? KubeletHealthRules.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null,
             IsEnding = status.Identity is not null && rpc.IsEnding,
+            QueryAdvice = status.QueryAdvice,
         };
         if (set is null)
         {
