@@ -52,7 +52,7 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
     public static IReadOnlyList<(string Word, PublicCluster Cluster)> Names { get; } =
     [.. All.Select(cluster => (cluster.Name, cluster)), ("mainnet-beta", All[0])];
 
-    /// <summary>The identities that Anza lists for --known-validator. A pod gets them only if the spec lists them.</summary>
+    /// <summary>The identities that Anza lists for --known-validator. A pod gets them unless the spec has its own list.</summary>
     public IReadOnlyList<string> KnownValidators { get; private init; } = [];
 
     /// <summary>Jito's tip addresses; null if Jito has published none for this cluster.</summary>

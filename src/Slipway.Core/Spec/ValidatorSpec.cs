@@ -21,8 +21,11 @@ internal sealed record ValidatorSpec
     /// <summary>Null for a validator that does not vote.</summary>
     public string? VoteAccount { get; init; }
 
-    /// <summary>The validator accepts only a snapshot whose hash one of these identities has published.</summary>
-    public IReadOnlyList<string> KnownValidators { get; init; } = [];
+    /// <summary>
+    /// The validator accepts only a snapshot whose hash one of these identities has published. Null selects the list of its public Solana
+    /// cluster, and an empty list accepts any snapshot.
+    /// </summary>
+    public IReadOnlyList<string>? KnownValidators { get; init; }
 
     public string Namespace { get; init; } = "validators";
 
@@ -67,7 +70,7 @@ internal sealed record ValidatorSpec
             .. NodeArguments.SelectMany(node => node.Value.Texts.Prepend(node.Key)),
             .. Variables.Concat(SpecVariables).Select(variable => $"{variable.Key}={variable.Value}"),
             .. VariablesFrom,
-            .. KnownValidators,
+            .. KnownValidators ?? [],
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],
             .. Build is null ? (string[])[] : [$"build {Build.Name}"],
         ];

@@ -41,7 +41,7 @@ public sealed class RunningPodsTests
         var restarted = updated with { PodObject = Template(updated) };
 
         var changes = ValidatorSettings.Compare(Template(released), Template(updated)).Select(change => change.Path);
-        Assert.Equal(["arguments.--rpc-bind-address", .. format >= 6 ? [] : (string[])["pod"]], changes);
+        Assert.Equal(["arguments.--rpc-bind-address", "arguments.--known-validator", .. format >= 6 ? [] : (string[])["pod"]], changes);
         Assert.All([updated, Update(updated, Spec), Update(restarted, Spec)], member =>
         {
             Assert.False(IsDue(member));
@@ -54,6 +54,7 @@ public sealed class RunningPodsTests
     [InlineData("periodSeconds: 5", "periodSeconds: 6")]
     [InlineData("periodSeconds: 5", "periodSeconds: 5, exec: {command: [own]}")]
     [InlineData("cluster: testnet", "cluster: devnet")]
+    [InlineData("cluster: testnet", "cluster: testnet\n  knownValidators: [5D1fNXzvv5NjV1ysLjirC4WY92RNsVH18vjmcszZd8on]")]
     public void A_changed_setting_makes_a_pod_due_until_it_is_taken_back(string from, string to)
     {
         var updated = Update(Released(), Spec);

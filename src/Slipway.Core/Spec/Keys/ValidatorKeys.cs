@@ -113,8 +113,8 @@ internal static class ValidatorKeys
             .Key(
                 "knownValidators",
                 List(Text(s_identity)),
-                "Identities of the validators whose snapshot hashes this validator trusts. If the list is empty, it accepts a snapshot "
-                    + "from anyone.",
+                "Identities of the validators whose snapshot hashes this validator trusts. The default is Anza's list for its public "
+                    + "Solana cluster, unless its arguments have --known-validator. With an empty list, it accepts a snapshot from anyone.",
                 (validator, identities) => validator with { KnownValidators = identities }
             )
             .Key(

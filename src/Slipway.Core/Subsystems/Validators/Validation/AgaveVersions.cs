@@ -28,7 +28,7 @@ internal static class AgaveVersions
 
         // The comparison ignores the pre-release part, because Jito's tags, such as v4.3.0-jito, look like pre-releases.
         if (
-            VersionTable.Known.Solana.FirstOrDefault(known => options.Any(option => Names(option, known.Cluster))) is { } floor
+            VersionTable.Known.Solana.FirstOrDefault(known => options.Any(option => option.Identifies(known.Cluster))) is { } floor
             && (version.Major, version.Minor, version.Patch).CompareTo((floor.Oldest.Major, floor.Oldest.Minor, floor.Oldest.Patch)) < 0
         )
         {
@@ -41,16 +41,4 @@ internal static class AgaveVersions
 
         static PodFinding Warning(string message, string expected, string hint) => PodFinding.Warning("image", message, expected, hint);
     }
-
-    /// <summary>
-    /// True if the option is an entrypoint or the genesis hash of the named Solana cluster. An entrypoint's host contains the cluster's
-    /// name, as in <c>entrypoint2.mainnet-beta.solana.com:8001</c>.
-    /// </summary>
-    public static bool Names(AgaveOption option, string cluster) =>
-        option.Name switch
-        {
-            "--entrypoint" => option.Values.Any(value => value.Split('.', '-').Contains(cluster, StringComparer.OrdinalIgnoreCase)),
-            "--expected-genesis-hash" => PublicCluster.All.Any(known => known.Name == cluster && known.GenesisHash == option.Value),
-            _ => false,
-        };
 }

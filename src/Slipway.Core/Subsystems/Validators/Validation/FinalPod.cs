@@ -16,8 +16,7 @@ internal sealed record FinalPod(ClusterSpec Spec, NodeSpec Node, ValidatorReques
 
     /// <summary>The public Solana cluster that the spec or an argument names; null for any other cluster.</summary>
     public PublicCluster? Cluster =>
-        Validator?.Cluster
-        ?? PublicCluster.All.FirstOrDefault(known => Arguments.Given.Any(option => AgaveVersions.Names(option, known.Name)));
+        Validator?.Cluster ?? PublicCluster.All.FirstOrDefault(known => Arguments.Given.Any(option => option.Identifies(known.Name)));
 
     public JsonNode? Container => PodJson.FindContainer(Content);
 

@@ -186,7 +186,7 @@ internal static class SpecValidatorFindings
     {
         foreach (var other in PublicCluster.All.Where(other => cluster is not null && other != cluster))
         {
-            if (AgaveVersions.Names(option, other.Name))
+            if (option.Identifies(other.Name))
             {
                 return Error(option, $"belongs to {other.Name}", $"none, or the one for {cluster!.Name}");
             }

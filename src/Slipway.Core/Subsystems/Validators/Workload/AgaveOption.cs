@@ -150,6 +150,18 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     /// <summary>True if the option requires a value. The two ledger size options do not, because they have a default.</summary>
     public bool NeedsValue => IsKnown && !IsSwitch && Name is not (LedgerSize or BlockstoreSize);
 
+    /// <summary>
+    /// True if the option is an entrypoint or the genesis hash of the named Solana cluster. An entrypoint's host contains the cluster's
+    /// name, as in <c>entrypoint2.mainnet-beta.solana.com:8001</c>.
+    /// </summary>
+    public bool Identifies(string cluster) =>
+        Name switch
+        {
+            "--entrypoint" => Values.Any(value => value.Split('.', '-').Contains(cluster, StringComparer.OrdinalIgnoreCase)),
+            "--expected-genesis-hash" => PublicCluster.All.Any(known => known.Name == cluster && known.GenesisHash == Value),
+            _ => false,
+        };
+
     public bool NamesPeers =>
         Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist" or "--votor-peer-overrides";
 

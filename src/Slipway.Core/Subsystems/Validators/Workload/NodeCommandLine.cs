@@ -46,7 +46,10 @@ internal sealed class NodeCommandLine
         var shared = Read(common, "arguments", leftovers);
         var ofNode = Read(own, $"nodeArguments.{node}", leftovers);
         List<Argument> given = [.. DropReplaced(shared, ofNode), .. ofNode];
-        Arguments = [.. given, .. DropReplaced([.. ListImplied(validator, given)], given), .. ListKnownValidators(validator, given)];
+        List<Argument> chosen = [.. given, .. DropReplaced([.. ListImplied(validator, given)], given)];
+        var defaults = validator.KnownValidators is null ? FindDefaultKnownValidators(Parse(chosen)) : [];
+        HasDefaultKnownValidators = defaults.Count > 0;
+        Arguments = [.. chosen, .. ListKnownValidators(validator.KnownValidators ?? defaults, given)];
         Request = new()
         {
             Image = validator.Image,
@@ -63,6 +66,9 @@ internal sealed class NodeCommandLine
     public IReadOnlyList<Argument> Arguments { get; }
 
     public ValidatorRequest Request { get; }
+
+    /// <summary>True if Slipway chose the known validators, because the spec names none.</summary>
+    public bool HasDefaultKnownValidators { get; }
 
     /// <summary>The options removed from a pasted start script, each with the spec key that contains the script.</summary>
     public IReadOnlyList<(string Key, string Option)> Dropped => _dropped;
@@ -118,9 +124,24 @@ internal sealed class NodeCommandLine
     private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given) =>
         ClientBuild.MayHaveTips(validator.Build, validator.Image) && Parse(given).Any(option => option.Name == TipOptions.Commission);
 
-    private static IEnumerable<Argument> ListKnownValidators(ValidatorSpec validator, List<Argument> given) =>
-        validator
-            .KnownValidators.Except(Parse(given).Where(option => option.Name == AgaveOption.KnownValidator).SelectMany(one => one.Values))
+    /// <summary>
+    /// Returns the list of the public Solana cluster that the options join. The genesis hash decides if there is one, because a client
+    /// finds no snapshot if its known validators belong to another cluster.
+    /// </summary>
+    private static IReadOnlyList<string> FindDefaultKnownValidators(IReadOnlyList<AgaveOption> options)
+    {
+        if (options.Any(option => option.Name == AgaveOption.KnownValidator))
+        {
+            return [];
+        }
+
+        var signs = options.FirstOrDefault(option => option.Name == "--expected-genesis-hash") is { } genesis ? [genesis] : options;
+        return PublicCluster.All.FirstOrDefault(cluster => signs.Any(option => option.Identifies(cluster.Name)))?.KnownValidators ?? [];
+    }
+
+    private static IEnumerable<Argument> ListKnownValidators(IReadOnlyList<string> identities, List<Argument> given) =>
+        identities
+            .Except(Parse(given).Where(option => option.Name == AgaveOption.KnownValidator).SelectMany(one => one.Values))
             .Select(identity => new Argument($"{AgaveOption.KnownValidator}={identity}", $"knownValidators.{identity}"));
 
     private List<Argument> Read(WrittenArguments written, string key, PastedOptionFilter leftovers)

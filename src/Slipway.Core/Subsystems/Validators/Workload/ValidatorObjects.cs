@@ -57,11 +57,12 @@ internal static class ValidatorObjects
     /// </param>
     public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
     {
-        var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
+        var line = new NodeCommandLine(spec, validator, node.Name);
+        var request = line.Request with { Memory = memory };
         var set = Create(spec, validator, node, request, live?.Set.Selector);
         var template = set.Content["spec"]!["template"]!.AsObject();
         var arguments = new AgaveArguments(spec, node, request);
-        var settings = HashWithScriptsOf(null);
+        var settings = HashWithScriptsOf(null, _ => { });
         var same = Array.Find([live?.Pod, live?.Set.Template], HasSameSettings);
 
         Patch(template);
@@ -75,26 +76,36 @@ internal static class ValidatorObjects
         return set;
 
         // Older Slipway releases (state format 4) used the hash of the whole template as the checksum, including their scripts.
-        bool HasSettings(PodView other, string? leftOut) =>
-            other.FindAnnotation(SettingsChecksum) == HashWithScriptsOf(null, leftOut)
-            || other.Checksum == HashWithScriptsOf(other, leftOut);
+        bool HasSettings(PodView other, Action<JsonArray> editArguments) =>
+            other.FindAnnotation(SettingsChecksum) == HashWithScriptsOf(null, editArguments)
+            || other.Checksum == HashWithScriptsOf(other, editArguments);
 
-        // A client whose RPC started on loopback runs on. It gets Slipway's default address at its next start.
+        // A client that differs only in Slipway's defaults runs on, and gets them at its next start.
         bool HasSameSettings(PodView? other) =>
-            other is not null
-            && (
-                HasSettings(other, null)
-                || (arguments.Find(AgaveOption.RpcAddress) is null && HasSettings(other, AgaveArguments.RpcOnAllAddresses))
-            );
+            other is not null && (HasSettings(other, _ => { }) || HasSettings(other, words => CopyDefaults(other, words)));
+
+        void CopyDefaults(PodView other, JsonArray words)
+        {
+            var otherWords = PodJson.FindContainer(other.Spec).FieldItems("args").Select(word => $"{word}").ToList();
+            if (arguments.Find(AgaveOption.RpcAddress) is null && !otherWords.Contains(AgaveArguments.RpcOnAllAddresses))
+            {
+                words.RemoveAll(word => $"{word}" == AgaveArguments.RpcOnAllAddresses);
+            }
+
+            if (line.HasDefaultKnownValidators)
+            {
+                ReplaceKnownValidators(words, otherWords);
+            }
+        }
 
         // Hashes the template with the other pod's scripts. The user's patch is applied afterwards, so that a probe from the patch still
         // counts as a setting.
-        string HashWithScriptsOf(PodView? other, string? leftOut = null)
+        string HashWithScriptsOf(PodView? other, Action<JsonArray> editArguments)
         {
             var copy = template.DeepClone().AsObject();
             CopyScripts(other?.Spec, copy["spec"]!);
             var words = PodJson.FindContainer(copy["spec"])!["args"]!.AsArray();
-            words.RemoveAll(word => $"{word}" == leftOut);
+            editArguments(words);
             if (arguments.DisablesZeroCopy)
             {
                 // Leave --no-xdp-zero-copy out of the hash. It matters only at the next start, so adding it must not restart a running
@@ -158,6 +169,18 @@ internal static class ValidatorObjects
         target["command"]![2] = (source?["command"] as JsonArray)?.ElementAtOrDefault(2)?.DeepClone();
         target["readinessProbe"]!["exec"]!["command"] = source?["readinessProbe"]?["exec"]?["command"]?.DeepClone();
         to["initContainers"]![0]!["command"] = diskCheck?["command"]?.DeepClone();
+    }
+
+    private static void ReplaceKnownValidators(JsonArray words, List<string> otherWords)
+    {
+        var position = words.TakeWhile(word => !IsKnownValidator($"{word}")).Count();
+        words.RemoveAll(word => IsKnownValidator($"{word}"));
+        foreach (var word in otherWords.Where(IsKnownValidator))
+        {
+            words.Insert(position++, (JsonNode)word);
+        }
+
+        static bool IsKnownValidator(string word) => word.StartsWith($"{AgaveOption.KnownValidator}=", StringComparison.Ordinal);
     }
 
     private static void ObeyRecord(JsonNode pod, ValidatorSpec validator, NodeSpec node)

@@ -224,12 +224,35 @@ public sealed class FinalPodTests
         Assert.Equal([("arguments.--a", "***"), ("variables.TOKEN", "***")], changes.Select(change => (change.Path, change.After!)));
     }
 
+    [Theory]
+    [InlineData("cluster: mainnet", "mainnet")]
+    [InlineData("cluster: testnet", "testnet")]
+    [InlineData("cluster: devnet", "devnet")]
+    [InlineData("arguments: --entrypoint entrypoint.testnet.solana.com:8001", "testnet")]
+    [InlineData("arguments: --entrypoint 10.0.0.9:8001", null)]
+    [InlineData("cluster: mainnet\n    knownValidators: []", null)]
+    [InlineData($"cluster: mainnet\n    arguments: --trusted-validator {Key}", null)]
+    [InlineData($"cluster: mainnet\n    arguments: --expected-genesis-hash {Key}", null)]
+    public void Omitted_known_validators_are_those_of_the_public_cluster(string keys, string? cluster)
+    {
+        var text = With(Agave)
+            .Replace($"knownValidators: [{Key}]", "", StringComparison.Ordinal)
+            .Replace("cluster: mainnet-beta", keys, StringComparison.Ordinal);
+        var spec = SpecReader.Read("cluster.yaml", text).Spec!;
+
+        var added = FinalPod
+            .Build(spec, spec.Nodes[1], spec.Validators[0])
+            .CommandLine.Where(word => word.StartsWith("--known-validator=", StringComparison.Ordinal));
+
+        Assert.Equal(cluster is null ? [] : PublicCluster.Find(cluster)!.KnownValidators, added.Select(word => word.Split('=')[1]));
+    }
+
     [Fact]
     public void The_warning_about_snapshots_from_anybody_has_the_line_that_ends_it()
     {
         const string Known = $"knownValidators: [{Key}]";
 
-        var hint = Assert.Single(Check(With(Agave).Replace(Known, "", StringComparison.Ordinal))).Hint!;
+        var hint = Assert.Single(Check(With(Agave).Replace(Known, "knownValidators: []", StringComparison.Ordinal))).Hint!;
 
         Assert.Empty(Check(With(Agave).Replace(Known, hint.Split(" add ")[1], StringComparison.Ordinal)));
         Assert.All(
