@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Cli.Failures;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
 using Slipway.FaultInjection.Simulation;
@@ -61,6 +62,7 @@ internal sealed partial class PairScenario
         "pair: up after a new ledger disk",
         "pair: rollback",
         "pair: etcd restore",
+        "pair: up with a repair that changes after its approval",
     ];
 
     private List<Machine> Workers => _site.Machines[1..];
@@ -103,6 +105,11 @@ internal sealed partial class PairScenario
         if (_story.Faults.Count == 0)
         {
             await FollowHintsAsync();
+        }
+
+        if (_story.Faults.Count == 0 && _random.OneIn(4))
+        {
+            await ChangeRepairAfterApprovalAsync();
         }
 
         return _story;
@@ -245,6 +252,30 @@ internal sealed partial class PairScenario
         {
             Strike(former, "is switched off, as the hint says", former.SwitchOff);
             await RunAsync("pair: etcd restore", Words(), mayFail: false, leavesHolder: false);
+        }
+    }
+
+    /// <summary>The plan puts a lost term back. Before the operator answers, a higher term revokes the holder's record instead.</summary>
+    private async Task ChangeRepairAfterApprovalAsync()
+    {
+        await PassAsync(300);
+        if (!IsWell)
+        {
+            return;
+        }
+
+        _story.Step("somebody deletes the term, and writes a higher one while 'slipway up' shows its plan");
+        var higher = ValidatorObjects.Term(
+            "main",
+            "validators",
+            HolderRecord.TryTerm($"{Term!.Content["data"]![HolderScripts.TermKey]}")!.Value + 1
+        );
+        Term = null;
+        _checker.Begin(_spec.Nodes);
+        var call = new Call(_spec, ["up"]) { Meanwhile = () => Term = higher };
+        if ((await _workstation.RunAsync(call, _site, _checker, _story)).ExitCode == 0)
+        {
+            _story.Successes.Add("pair: up with a repair that changes after its approval");
         }
     }
 

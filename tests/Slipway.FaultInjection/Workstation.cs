@@ -125,7 +125,7 @@ internal sealed class Workstation : IDisposable
             Journal = journal =>
             {
                 checker.Approve(run = journal.Folder);
-                return new WatchedJournal(journal, lines);
+                return new WatchedJournal(journal, lines, checker);
             },
             Sessions = spec =>
             {
@@ -193,7 +193,7 @@ internal sealed class Workstation : IDisposable
             Journal = journal =>
             {
                 checker.Approve(journal.Folder);
-                return journal;
+                return new WatchedJournal(journal, lines: null, checker);
             },
         };
     }
@@ -268,32 +268,41 @@ internal sealed class Workstation : IDisposable
     }
 
     /// <summary>After the kill it writes nothing, as the ports send nothing: the command unwinds without a trace.</summary>
-    private sealed class WatchedJournal(IJournal file, JournalLines lines) : IJournal
+    /// <param name="lines">Null for the daemon, whose process is not killed at a line.</param>
+    private sealed class WatchedJournal(IJournal file, JournalLines? lines, InvariantChecker checker) : IJournal
     {
         public string Folder => file.Folder;
 
         public EffectId Intend(string phase, string target, string summary)
         {
-            var effect = lines.IsAlive ? file.Intend(phase, target, summary) : default;
-            lines.Next();
+            var effect = lines?.IsAlive != false ? file.Intend(phase, target, summary) : default;
+            lines?.Next();
             return effect;
         }
 
         public void Done(EffectId effect)
         {
-            lines.Next();
+            lines?.Next();
             file.Done(effect);
         }
 
         public void Failed(EffectId effect, string reason) => IfAlive(() => file.Failed(effect, reason));
 
-        public void Note(string kind, object payload) => IfAlive(() => file.Note(kind, payload));
+        public void Note(string kind, object payload)
+        {
+            if (payload is ActionStarted started)
+            {
+                checker.JudgeAction(started.Action);
+            }
+
+            IfAlive(() => file.Note(kind, payload));
+        }
 
         public void Keep(string name, string content) => IfAlive(() => file.Keep(name, content));
 
         private void IfAlive(Action write)
         {
-            if (lines.IsAlive)
+            if (lines?.IsAlive != false)
             {
                 write();
             }

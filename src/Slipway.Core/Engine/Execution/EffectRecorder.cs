@@ -112,12 +112,16 @@ internal sealed class EffectRecorder(
     {
         if (approved?.Covers(action) == false)
         {
-            throw new SlipwayException(FailureReason.NotApproved, $"{action.Target}: not in the approved plan: {action.Summary}")
-            {
-                Hint = "the cluster has changed since, or some nodes did not respond before; run the same command again for a new plan",
-            };
+            throw NotApproved(action);
         }
     }
+
+    /// <summary>Creates the error that stops a run before this action, so that the operation is planned again.</summary>
+    public static SlipwayException NotApproved(PlannedAction action) =>
+        new(FailureReason.NotApproved, $"{action.Target}: not in the approved plan: {action.Summary}")
+        {
+            Hint = "the cluster has changed since, or some nodes did not respond before; run the same command again for a new plan",
+        };
 
     public static string Describe(Exception error) => error is OperationCanceledException ? "interrupted" : error.Message;
 

@@ -56,14 +56,19 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     public bool IsEmpty => Actions.Count == 0;
 
-    /// <summary>True if the plan includes this action, at the same or a higher cost and with every setting that it changes.</summary>
+    /// <summary>
+    /// True if the plan includes this action: with the same intent, at the same or a higher cost, and with every setting that it changes.
+    /// </summary>
     public bool Covers(PlannedAction action) =>
         Actions.Any(planned =>
             planned.Phase == action.Phase
             && planned.TargetKey == action.TargetKey
             && planned.Cost >= action.Cost
-            && (Installs(action.Node) || (planned.Kind == action.Kind && !Settings(action).Except(Settings(planned)).Any()))
+            && (Installs(action.Node) || DoesSame(planned, action))
         );
+
+    private static bool DoesSame(PlannedAction planned, PlannedAction action) =>
+        planned.Kind == action.Kind && planned.Intent.Covers(action.Intent) && !Settings(action).Except(Settings(planned)).Any();
 
     /// <summary>
     /// True if the plan installs the node. An install covers the node's whole config, and the node's state after the install is not known

@@ -79,6 +79,9 @@ public sealed record PlannedAction
     /// <summary>A one-line description for the operator.</summary>
     public required string Summary { get; init; }
 
+    /// <summary>The typed form of <see cref="Summary"/>, which decides whether an approval covers the action.</summary>
+    internal ActionIntent Intent { get; init; } = ActionIntent.Implied;
+
     public IReadOnlyList<ConfigChange> Changes { get; init; } = [];
 
     /// <summary>The complete changes, for use by rules. <see cref="Changes"/> are truncated and masked for display.</summary>
@@ -149,6 +152,9 @@ public sealed record PlannedAction
         {
             Consequences = [.. Consequences.Where(consequence => consequence != Downgrade?.Consequence)],
         };
+
+    /// <summary>Returns a copy with this <see cref="Intent"/>.</summary>
+    internal PlannedAction To(ActionVerb verb, params IEnumerable<string> objects) => this with { Intent = new(verb, [.. objects]) };
 
     /// <summary>Returns a copy with this target kind, for a target that is not a node.</summary>
     internal PlannedAction On(TargetKind kind) => this with { TargetKind = kind };

@@ -24,6 +24,7 @@ public static class BootstrapPlanner
             PlannedAction.Execute("etcd", $"bootstrap etcd on {node} (only once per cluster)") with
             {
                 TargetKind = TargetKind.Etcd,
+                Intent = new(ActionVerb.BootstrapEtcd, ListCandidates(desired, observed)),
                 Consequences = ["cannot be undone: creates an empty cluster on this node"],
             },
         ];
@@ -46,6 +47,20 @@ public static class BootstrapPlanner
             yield return "no control plane reports an etcd member, and the state directory has no record of one; 'slipway up' "
                 + "will bootstrap etcd only with --bootstrap-etcd";
         }
+    }
+
+    /// <summary>Lists the nodes on which the bootstrap may happen. The choice is open while a control plane does not respond.</summary>
+    private static List<string> ListCandidates(DesiredState desired, ObservedState observed)
+    {
+        if (observed.Local.Bootstrap?.Node is { } recorded)
+        {
+            return [recorded];
+        }
+
+        var controlPlanes = desired.ActiveControlPlanes.ToList();
+        return controlPlanes.TrueForAll(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: not NodeMode.Unreachable })
+            ? [EtcdBootstrap.Choose(controlPlanes, observed.Nodes).Name]
+            : controlPlanes.ConvertAll(node => node.Name);
     }
 
     private static string DescribeNode(DesiredState desired, ObservedState observed, bool? hasHappened) =>

@@ -73,9 +73,10 @@ internal static class TaintPlanner
             return null;
         }
 
-        var changes = removed.Select(taint => $"remove {taint}").Concat(added.Select(taint => $"add {taint}"));
+        var changes = removed.Select(taint => $"remove {taint}").Concat(added.Select(taint => $"add {taint}")).ToList();
         return PlannedAction.Update(node.Name, $"taints of its Node: {string.Join(", ", changes)}") with
         {
+            Intent = new(ActionVerb.ChangeTaints, changes),
             Consequences =
             [
                 .. added

@@ -64,6 +64,7 @@ internal static class FirewallPlanner
                 .Update(node.Name, summary)
                 .With(SettingRisks.Assess(differences, observed.Nodes[node.Name].Talos)) with
             {
+                Intent = new(ActionVerb.ChangeFirewallRules, [.. subnets.Kubelet, .. subnets.Etcd]),
                 Consequences = [.. subnets.Describe()],
                 Trial = differences.Count > 0 ? new NetworkTrial(NetworkTrial.Usual, Refusal: null) : null,
             };
@@ -130,11 +131,19 @@ internal static class FirewallPlanner
             {
                 yield return new(
                     node,
-                    PlannedAction.Update(node.Name, summary),
+                    PlannedAction
+                        .Update(node.Name, summary)
+                        .To(
+                            ActionVerb.ChangeFirewallAddresses,
+                            [.. Mark("admit", added), .. Mark("close", unused), .. Mark("close etcd", ofWorkers)]
+                        ),
                     live.Edit(new(desired.Spec, node), added, removed, NodeSubnets.None)
                 );
             }
         }
+
+        static IEnumerable<string> Mark(string change, MemberAddresses addresses) =>
+            addresses.Select(NodeGroup.All).Select(address => $"{change} {address}");
 
         string Describe(MemberAddresses addresses) => ShortList.Names([.. addresses.Select(NodeGroup.All).Select(members.Name)], MaxNamed);
     }

@@ -107,6 +107,7 @@ public static class CiliumPlanner
         var update = PlannedAction.Update(Target, summary).With(risks) with
         {
             TargetKind = TargetKind.Release,
+            Intent = new(ActionVerb.UpgradeRelease, live.Status == "deployed" ? [] : ["unfinished revision"]),
             Consequences = consequences,
         };
         return update.As(downgrade);
@@ -152,6 +153,7 @@ public static class CiliumPlanner
                 PlannedAction.Update(Target, $"restart outdated agents on {ShortList.Names(cluster.StalledNodes, 5)}, one at a time") with
                 {
                     TargetKind = TargetKind.Release,
+                    Intent = new(ActionVerb.RestartAgents, cluster.StalledNodes),
                     Risks = Risks.Restart,
                     Consequences = [$"Kubernetes does not, because it waits for nodes that are down ({ListDown(cluster)})"],
                 },

@@ -108,6 +108,7 @@ public static class PolicyPlanner
         return PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MaxPaths)}") with
         {
             TargetKind = TargetKind.KubernetesObject,
+            Intent = new(ActionVerb.SetFields, paths),
             Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MaxPaths)}; manual rules need their own policy"],
         };
     }

@@ -56,10 +56,11 @@ internal static class ValidatorPlanner
             select PlannedAction.Execute(
                 ValidatorObjects.TargetOf(one.Validator.Name),
                 $"give the staked identity to {Handover.ChooseTarget(one.Pair, one.Validator.Nodes)} when it has caught up"
-                    + (one.Pair is { HasHadHolder: true, Members.Count: > 1 } ? ", or to the other node if that is first" : "")
+                    + (one.Validator.Nodes.Count > 1 ? ", or to the other node if that is first" : "")
             ) with
             {
                 TargetKind = TargetKind.KubernetesObject,
+                Intent = new(ActionVerb.GiveIdentity, one.Validator.Nodes),
                 Consequences = ["the identity must run nowhere else; the run ends if it sees its votes", NoHistory],
             },
         ];
@@ -143,27 +144,25 @@ internal static class ValidatorPlanner
 
     private static PlannedAction? Settle(ValidatorSpec validator, PairObservation pair)
     {
-        var target = ValidatorObjects.TargetOf(validator.Name);
-        if (pair is { Voter: null, Rival: null } && Handover.Find(pair).Source is not null && LacksHolder(validator, pair))
+        if (pair is not { Voter: null, Rival: null } || Handover.Find(pair).Source is null || !LacksHolder(validator, pair))
         {
-            var node = Handover.ChooseTarget(pair, validator.Nodes);
-
-            // Finishing the switch now needs a responsive target and StatefulSets that obey the holder records. Otherwise, the switch is
-            // finished at the end of the run, after the StatefulSets are restored.
-            return pair.On(node)?.Identity is null || !pair.Members.All(Handover.RestartsByRecord)
-                ? null
-                : PlannedAction.Execute(target, $"finish the switch of the staked identity to {node}").On(TargetKind.KubernetesObject);
+            return RecordRepair.Plan(pair);
         }
 
-        var summary = (RecordFault.Find(pair), pair.Voter ?? pair.Recorded) switch
+        // Finishing the switch now needs a responsive target and StatefulSets that obey the holder records. Otherwise, the switch is
+        // finished at the end of the run, after the StatefulSets are restored.
+        var node = Handover.ChooseTarget(pair, validator.Nodes);
+        if (pair.On(node)?.Identity is null || !pair.Members.All(Handover.RestartsByRecord))
         {
-            ({ NeedsPerson: true }, _) => null,
-            ({ Kind: RecordFaultKind.TwoHolders } fault, _) => $"restart {pair.Rival!.Node} as a spare: {fault.Cause}",
-            ({ Kind: RecordFaultKind.LostTerm } fault, _) => $"put the term back: {fault.Cause}",
-            (_, { } holder) when holder != pair.Recorded => $"record {holder.Node} as the holder of the staked identity",
-            _ => null,
+            return null;
+        }
+
+        return PlannedAction.Execute(ValidatorObjects.TargetOf(validator.Name), $"finish the switch of the staked identity to {node}") with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Intent = new(ActionVerb.FinishSwitch, validator.Nodes),
+            Consequences = validator.Nodes.Count > 1 ? ["if the other node is ready first, that node gets the identity instead"] : [],
         };
-        return summary is null ? null : PlannedAction.Update(target, summary).On(TargetKind.KubernetesObject);
     }
 
     /// <summary>True if the identity is ready to be assigned, and no member can be holding it.</summary>
@@ -241,6 +240,7 @@ internal static class ValidatorPlanner
         return PlannedAction.Update($"{live.Id}", isOwn ? $"change {name}" : $"take over the validator that is there as {name}") with
         {
             TargetKind = TargetKind.KubernetesObject,
+            Intent = new(isOwn ? ActionVerb.ChangeValidator : ActionVerb.AdoptValidator, isScaled ? ["replicas"] : []),
             Changes = changes,
             Consequences = consequences,
         };

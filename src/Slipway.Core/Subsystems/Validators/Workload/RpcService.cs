@@ -58,10 +58,9 @@ internal static class RpcService
         {
             (true, null) => PlannedAction.Create(target, $"route RPC requests for {validator.Name} to its nodes that have caught up"),
             (true, { } service) when IsOwn(service) && CreatePatch(Create(validator, policies), service)["spec"] is JsonObject fields =>
-                PlannedAction.Update(
-                    target,
-                    $"set its {string.Join(", ", fields.Select(field => field.Key))} for the RPC of {validator.Name}"
-                ),
+                PlannedAction
+                    .Update(target, $"set its {string.Join(", ", fields.Select(field => field.Key))} for the RPC of {validator.Name}")
+                    .To(ActionVerb.SetFields, fields.Select(field => field.Key)),
             (false, _) when IsOwn(live) => PlannedAction.For(ActionKind.Delete, target, $"{validator.Name} has no rpcService any more"),
             _ => null,
         };

@@ -386,7 +386,7 @@ public sealed class SwitchSafetyTests
         {
             "give" => identities.GiveAsync(PairBench.Validator, "w2", Cancel),
             "drain" => identities.MoveAwayAsync(PairBench.Validator, "w1", Cancel),
-            "settle" => identities.SettleAsync(PairBench.Validator, Cancel),
+            "settle" => identities.SettleAsync(PairBench.Validator, approved: null, Cancel),
             "revoke" => identities.RevokeAsync(PairBench.Validator, term: 5, Cancel),
             "retire" => identities.RetireAsync(PairBench.Validator, Cancel),
             "recover" => identities.NoteRecoveryAsync(PairBench.Validator, Cancel),

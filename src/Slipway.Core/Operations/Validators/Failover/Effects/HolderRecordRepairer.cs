@@ -54,7 +54,7 @@ internal sealed class HolderRecordRepairer(Action<ValidatorNotification> notify)
         }
 
         var repaired = await runner.RunUnattendedAsync(
-            run => IdentitySwitch.For(run).SettleAsync(validator, cancellationToken),
+            run => IdentitySwitch.For(run).SettleAsync(validator, approved: null, cancellationToken),
             cancellationToken
         );
         if (repaired is not null)

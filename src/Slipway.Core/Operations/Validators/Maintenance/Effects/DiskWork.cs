@@ -19,11 +19,11 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
             ' ',
             command.Select(word => word.Contains("://", StringComparison.Ordinal) ? Sensitive.Mask : ShellText.Quote(word))
         );
-        var verb = WorkPod.CanResume(target.Work, target.Set, command)
-            ? "follow the program that an earlier run began"
-            : "run on its disks";
+        var resumes = WorkPod.CanResume(target.Work, target.Set, command);
+        var verb = resumes ? "follow the program that an earlier run began" : "run on its disks";
         var action = PlannedAction.Execute(target.Name, $"{verb}: {PlainText.Escape(line)}") with
         {
+            Intent = new(resumes ? ActionVerb.FollowProgram : ActionVerb.StartProgram),
             Consequences =
             [
                 $"it runs in {target.Set.Template.Image}, without the validator's Secrets",
@@ -71,7 +71,10 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
         }
 
         var data = $"the data in {string.Join(", ", folders.Emptied)}";
-        var action = PlannedAction.Execute(target.Name, $"delete {data}") with { Loss = $"its validator's ledger: {data}" };
+        var action = PlannedAction.Execute(target.Name, $"delete {data}").To(ActionVerb.EmptyFolders, folders.Emptied) with
+        {
+            Loss = $"its validator's ledger: {data}",
+        };
         return new(action with { Consequences = consequences }, async token =>
         {
             await MarkAsync(target, StopMarks.Emptying, token);

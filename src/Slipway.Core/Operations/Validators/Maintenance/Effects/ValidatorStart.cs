@@ -71,6 +71,7 @@ internal sealed class ValidatorStart(
         var template = target.Set.Template;
         return PlannedAction.Execute(target.Name, $"start its validator with {template.Image}") with
         {
+            Intent = new(ActionVerb.StartValidator, $"{template.Image}"),
             Consequences =
             [
                 "it starts with the current settings of its StatefulSet; to apply a changed spec, run 'slipway up' first",

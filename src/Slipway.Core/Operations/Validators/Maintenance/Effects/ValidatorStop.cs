@@ -30,8 +30,10 @@ internal sealed class ValidatorStop(
 
     private WorkStep PlanRest(WorkTarget target)
     {
-        var summary = WorkPod.IsActive(target.Work) ? "end the program that works on its disks" : "wait until its validator has stopped";
-        return new(PlannedAction.Execute(target.Name, summary), token => pods.RemoveAsync(target, token));
+        var action = WorkPod.IsActive(target.Work)
+            ? PlannedAction.Execute(target.Name, "end the program that works on its disks").To(ActionVerb.EndProgram)
+            : PlannedAction.Execute(target.Name, "wait until its validator has stopped").To(ActionVerb.AwaitStop);
+        return new(action, token => pods.RemoveAsync(target, token));
     }
 
     private async Task<WorkStep> PlanStopAsync(WorkTarget target, IReadOnlyList<WorkTarget> all, CancellationToken cancellationToken)
@@ -40,23 +42,27 @@ internal sealed class ValidatorStop(
         if (target.Set.Voter is not { } validator)
         {
             string[] loss = target.Set.VoteAccount is null ? [] : [VotesEnd];
-            return new(Describe("stop its validator at once", loss), token => MarkAsync(target, token));
+            return new(Describe("stop its validator at once", loss).To(ActionVerb.StopValidator), token => MarkAsync(target, token));
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
         if (pair.Members.FirstOrDefault(member => all.All(named => named.Name != member.Node)) is not { } other)
         {
-            return new(Describe($"stop {pair.Name} at once", VotesEnd), token => StopWholeAsync(target, validator, token));
+            return new(Describe($"stop {pair.Name} at once", VotesEnd).To(ActionVerb.StopValidator, pair.Name), token =>
+                StopWholeAsync(target, validator, token)
+            );
         }
 
         if (Handover.Find(pair).Source?.Node != target.Name || other.IsStopped)
         {
             ThrowIfMayHold(target, pair);
-            return new(Describe($"stop the spare of {pair.Name}", NoSpare(other)), token => StopSpareAsync(target, validator, token));
+            var stop = Describe($"stop the spare of {pair.Name}", NoSpare(other)).To(ActionVerb.StopSpare, pair.Name);
+            return new(stop, token => StopSpareAsync(target, validator, token));
         }
 
         var wait = $"it waits until {other.Node} has caught up, and no leader slot is near";
-        return new(Describe($"move the staked identity to {other.Node}, then stop {pair.Name} here", wait, NoSpare(other)), async token =>
+        var move = Describe($"move the staked identity to {other.Node}, then stop {pair.Name} here", wait, NoSpare(other));
+        return new(move.To(ActionVerb.SwitchAndStop, other.Node), async token =>
         {
             await identities.MoveAsync(new(validator, other.Node) { Reason = "the holder was about to be stopped" }, token);
             await StopSpareAsync(target, validator, token);

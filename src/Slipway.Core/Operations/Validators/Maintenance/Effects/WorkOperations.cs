@@ -102,8 +102,8 @@ internal static class WorkOperations
         {
             // Plan again under the cluster's lease. Another operator may have started the validator while the plan awaited approval.
             var steps = await plan(cancellationToken);
-            var current = steps.Select(step => (step.Action.Target, step.Action.Summary));
-            var approved = actions.Select(action => (action.Target, action.Summary));
+            var current = steps.Select(step => (step.Action.Target, step.Action.Intent));
+            var approved = actions.Select(action => (action.Target, action.Intent));
             if (!current.SequenceEqual(approved))
             {
                 throw new SlipwayException(FailureReason.NotApproved, "the validators have changed since the plan was made")

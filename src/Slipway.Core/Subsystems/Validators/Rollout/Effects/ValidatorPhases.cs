@@ -154,7 +154,7 @@ internal sealed class ValidatorsPhase(
             if (pairs.TryGetValue(action.Target, out var one))
             {
                 return action.Kind == ActionKind.Update
-                    ? identities.SettleAsync(one.Validator, cancellationToken)
+                    ? identities.SettleAsync(one.Validator, action.Intent, cancellationToken)
                     : GiveAsync(one.Validator, one.Pair, cancellationToken);
             }
 

@@ -102,8 +102,10 @@ internal sealed class IdentitySwitch(
         (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
 
     /// <summary>Repairs a <see cref="RecordFault"/>, and writes a record for a holder that 'validator manifest' created.</summary>
+    /// <param name="approved">The repair that an operator approved; null for the daemon, which may make any repair.</param>
     /// <returns>The repaired fault, or null.</returns>
-    public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    /// <exception cref="SlipwayException">NotApproved: the records now need another repair.</exception>
+    public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, ActionIntent? approved, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
@@ -111,6 +113,11 @@ internal sealed class IdentitySwitch(
         if (fault is { NeedsPerson: true })
         {
             return null;
+        }
+
+        if (RecordRepair.Plan(pair) is { } repair && approved?.Covers(repair.Intent) == false)
+        {
+            throw EffectRecorder.NotApproved(repair);
         }
 
         if (pair.Rival is { } rival)

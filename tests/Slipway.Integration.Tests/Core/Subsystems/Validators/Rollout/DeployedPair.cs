@@ -164,6 +164,13 @@ internal sealed class DeployedPair : IDisposable
         }
     }
 
+    /// <summary>Replaces a pod with one from its StatefulSet's current template.</summary>
+    public void RecreatePod(string node, PairNode state = PairNode.Healthy)
+    {
+        _states[node] = state;
+        StartPod(new(Manifest.Read(ReadSetAsync(node).Result.Manifest.Content.DeepClone().AsObject())), state);
+    }
+
     /// <summary>Makes w2 the holder, as a switch by another operator would.</summary>
     public void SwitchToW2()
     {
@@ -244,7 +251,7 @@ internal sealed class DeployedPair : IDisposable
         }
     }
 
-    private void WriteRecord(string node, string record)
+    public void WriteRecord(string node, string record)
     {
         _records[node] = record;
         if (!_states[node].HasFlag(PairNode.DiskUnreadable))
