@@ -24,6 +24,16 @@ internal sealed class PairChecker(ScenarioLog story)
         }
     }
 
+    /// <summary>Invariant 6: a holder that works gets its own image back if its pod is recreated.</summary>
+    /// <param name="next">Null if the change of its StatefulSet leaves the image alone.</param>
+    public void JudgeTemplate(PairClient holder, string? running, string? next)
+    {
+        if (next is not null && next != running)
+        {
+            story.Fault($"invariant 6: the StatefulSet of {holder.Machine} gets {next} while that node votes with {running}");
+        }
+    }
+
     /// <summary>Invariant 6: a holder that works lets go only for a client that keeps up, and between its leader slots.</summary>
     public void JudgeRelease(PairClient holder, long slot, PairClient? successor)
     {

@@ -243,7 +243,7 @@ internal sealed partial class KubernetesPort(Site site, InvariantChecker checker
                 var live = before.Content.DeepClone().AsObject();
                 if (id.Kind != "ConfigMap")
                 {
-                    site.Pair?.NotePatch(before);
+                    site.Pair?.NotePatch(before, patch);
                     Data = Data with { Objects = Data.Objects.Replace(before, new(id, MergePatch.Apply(live, patch)!.AsObject())) };
                     return live;
                 }

@@ -88,7 +88,18 @@ internal sealed class PairPods(Site site, ScenarioLog story, PairChecker checker
     public void LoseBlocks(Machine machine) => _blockstores.Remove(machine);
 
     /// <summary>A pod that changes gets its mounts refreshed.</summary>
-    public void NotePatch(Manifest patched) => _mounts.Remove($"{patched.Content["metadata"]!["uid"]}");
+    public void NotePatch(Manifest patched, JsonObject patch)
+    {
+        _mounts.Remove($"{patched.Content["metadata"]!["uid"]}");
+        if (Voter is { } holder && holder.Node == patched.Id.Name && Find("Pod", $"{holder.Node}-0") is { } pod)
+        {
+            checker.JudgeTemplate(
+                holder,
+                ValidatorSettings.FindImage(pod.Content),
+                ValidatorSettings.FindImage(patch["spec"]?["template"])
+            );
+        }
+    }
 
     /// <summary>Call it after each change. Without an API server containers run on, and none starts.</summary>
     public void Settle()

@@ -207,7 +207,7 @@ internal sealed partial class PairBench : IDisposable
             log,
             clock
         );
-        var trial = new HolderTrial(pairs, identities, new(cluster, effects, log, _time), log, clock);
+        var trial = new HolderTrial(pairs, identities, new(cluster, effects, log, _time), new(), log, clock);
 
         return TryAsync(() => run(new(identities, trial, pairs, clients, effects), TestContext.Current.CancellationToken));
     }

@@ -43,6 +43,8 @@ public sealed class RunContext
 
     internal FactStore Facts { get; } = new();
 
+    internal PostponedUpdates Postponed { get; } = new();
+
     /// <summary>
     /// The observations of the nodes that the daemon has just found unreachable. The run does not query these nodes again.
     /// </summary>

@@ -1,24 +1,20 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Plans the validators in the spec. Existing StatefulSets are updated before any node changes, so that a reboot also starts the new pod.
-/// At the end of the run, new StatefulSets are created, the remaining pods are restarted, and unassigned identities get a holder. A run on
-/// selected nodes changes no validator.
+/// Plans the validators in the spec. Updates of existing StatefulSets are planned before any node changes, so that a reboot also starts the
+/// new pod; see <see cref="IsPostponed"/> for when they are made. At the end of the run, new StatefulSets are created, the remaining pods
+/// are restarted, and unassigned identities get a holder. A run on selected nodes changes no validator.
 /// </summary>
 internal static class ValidatorPlanner
 {
     /// <summary>Plans repairs of the holder records, which take seconds, and updates of existing StatefulSets. Restarts nothing.</summary>
     public static IReadOnlyList<PlannedAction> Update(DesiredState desired, ObservedState observed) =>
-        [
-            .. Pairs(desired, observed).Select(one => Settle(one.Validator, one.Pair)).OfType<PlannedAction>(),
-            .. Sets(desired, observed).Select(Update).OfType<PlannedAction>(),
-            .. Services(desired, observed).Where(action => action.Kind == ActionKind.Update),
-        ];
+        Update(desired, observed, Sets(desired, observed));
 
     /// <summary>Plans new and deleted objects, and the updates that were skipped earlier because Kubernetes was unreachable.</summary>
     public static IReadOnlyList<PlannedAction> Create(DesiredState desired, ObservedState observed) =>
         [
-            .. Update(desired, observed),
+            .. Update(desired, observed, Sets(desired, observed).Where(set => !IsPostponed(set))),
             .. Sets(desired, observed).Where(set => set.Live is null).Select(set => Create(desired.Spec, set)),
             .. Services(desired, observed).Where(action => action.Kind != ActionKind.Update),
             .. from one in Pairs(desired, observed)
@@ -36,7 +32,7 @@ internal static class ValidatorPlanner
     public static IReadOnlyList<PlannedAction> Restart(DesiredState desired, ObservedState observed) =>
         [
             .. from set in Sets(desired, observed)
-            where set.Live is { IsStopped: false, Pod: { IsEnding: false } pod } && IsOutdated(set, set.Live, pod)
+            where NeedsRestart(set)
             select PlannedAction.Execute(
                 set.Node.Name,
                 $"restart {set.Validator.Name} with its new settings, unless a reboot has already applied them"
@@ -100,6 +96,41 @@ internal static class ValidatorPlanner
     /// <summary>True for a pod from 'validator manifest' that Slipway can adopt without a restart.</summary>
     public static bool IsTakenOver(WantedSet set) =>
         set.Live is { Pod: { } pod } live && live.Set.Pair is null && pod.Image == set.Wanted.Template.Image;
+
+    /// <summary>
+    /// True if the StatefulSet keeps its settings until the run is about to stop its pod. One node of a pair then always keeps the proven
+    /// settings until the other has passed its trial, even if the run ends or the identity moves in between. A StatefulSet that someone
+    /// has replaced or scaled is restored at once, because a switch depends on it.
+    /// </summary>
+    public static bool IsPostponed(WantedSet set)
+    {
+        if (set is not { Validator.Nodes.Count: > 1, Live: { IsStopped: false, Set: var live } member })
+        {
+            return false;
+        }
+
+        var isIntact = live.Template.ObeysRecord && live.Pair == set.Validator.Name && live.Replicas == set.Wanted.Replicas;
+
+        // A holder that has no pod at the moment must get its own settings back, too.
+        var mayBeHolder = set.Pair.HasHadHolder && (set.Pair.Voter ?? set.Pair.Recorded ?? member) == member;
+        var settings = member.Pod ?? (mayBeHolder ? live.Template : null);
+        return isIntact && settings is { ObeysRecord: true } && settings.Checksum != set.Wanted.Template.Checksum;
+    }
+
+    /// <summary>Lists the postponed updates, each with the action that a plan shows for it.</summary>
+    public static IEnumerable<(WantedSet Set, PlannedAction Action)> ListPostponed(DesiredState desired, ObservedState observed) =>
+        from set in Sets(desired, observed)
+        where IsPostponed(set)
+        let action = Update(set)
+        where action is not null
+        select (set, action with { Phase = PhaseIds.ValidatorSettings });
+
+    private static List<PlannedAction> Update(DesiredState desired, ObservedState observed, IEnumerable<WantedSet> sets) =>
+        [
+            .. Pairs(desired, observed).Select(one => Settle(one.Validator, one.Pair)).OfType<PlannedAction>(),
+            .. sets.Select(Update).OfType<PlannedAction>(),
+            .. Services(desired, observed).Where(action => action.Kind == ActionKind.Update),
+        ];
 
     private static string[] DescribeRestart(ValidatorSpec validator) =>
         validator.Nodes.Count > 1
@@ -226,6 +257,11 @@ internal static class ValidatorPlanner
             consequences.Add("its pod runs on, and gets these changes at its next start");
         }
 
+        if (IsPostponed(set))
+        {
+            consequences.Add("its StatefulSet keeps the old settings until this node's turn to restart");
+        }
+
         if (set.Live.IsStopped)
         {
             consequences.Add("it stays stopped, and gets these changes at its next start");
@@ -245,6 +281,14 @@ internal static class ValidatorPlanner
             Consequences = consequences,
         };
     }
+
+    private static bool NeedsRestart(WantedSet set) =>
+        set.Live switch
+        {
+            { IsStopped: false, Pod: { IsEnding: false } pod } => IsOutdated(set, set.Live, pod),
+            { Pod: null } => IsPostponed(set),
+            _ => false,
+        };
 
     private static bool IsOutdated(WantedSet set, PairMember live, PodView pod) =>
         (!IsTakenOver(set) && pod.Checksum != set.Wanted.Template.Checksum)

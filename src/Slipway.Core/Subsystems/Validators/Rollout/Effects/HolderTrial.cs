@@ -9,7 +9,14 @@ namespace Slipway.Core.Validators.Effects;
 /// fails, the identity moves back to the spare. Whether this trial is needed is derived from the pods, so the next run repeats an
 /// interrupted trial.
 /// </summary>
-internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
+internal sealed class HolderTrial(
+    PairAccess pairs,
+    IdentitySwitch identities,
+    ClientLogKeeper crashes,
+    PostponedUpdates postponed,
+    RunLog log,
+    RunClock clock
+)
 {
     /// <summary>
     /// The holder may stop responding once. If it stops again within this time, its client is assumed to be in a crash loop.
@@ -27,7 +34,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
     private readonly ConcurrentBag<string> _provenNodes = [];
 
     public static HolderTrial For(RunContext run) =>
-        new(PairAccess.For(run), IdentitySwitch.For(run), ClientLogKeeper.For(run), run.Log, run.Clock);
+        new(PairAccess.For(run), IdentitySwitch.For(run), ClientLogKeeper.For(run), run.Postponed, run.Log, run.Clock);
 
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 
@@ -42,7 +49,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
-        if (FindUpgradedHolder(pair, spare.Name) is not { } holder)
+        if (FindUpgradedHolder(validator, pair, spare.Name) is not { } holder)
         {
             return false;
         }
@@ -69,7 +76,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
     }
 
     /// <returns>The holder, if it has the new settings and the spare still runs the old settings; otherwise null.</returns>
-    private static PairMember? FindUpgradedHolder(PairObservation pair, string spare)
+    private PairMember? FindUpgradedHolder(ValidatorSpec validator, PairObservation pair, string spare)
     {
         var holder = pair.Voter ?? pair.Recorded;
         if (holder is null && pair.HasHadHolder && Handover.Find(pair).Unseen is [var unresponsive])
@@ -78,10 +85,13 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
             holder = unresponsive;
         }
 
-        var keepsOld = pair.On(spare) is { Pod: { IsUp: true, ObeysRecord: true } } old && !IsCurrent(old);
+        // After an interrupted upgrade, a command that updates no StatefulSet can tell old from new only by the spec's image.
+        var keepsOld =
+            pair.On(spare) is { Pod: { IsUp: true, ObeysRecord: true } pod } old
+            && (!IsCurrent(old) || (pod.Image != validator.Image && holder?.Pod?.Image == validator.Image));
         return keepsOld && holder is { IsStopped: false } && IsCurrent(holder) ? holder : null;
 
-        static bool IsCurrent(PairMember member) => member.Pod?.Checksum == member.Set.Template.Checksum;
+        bool IsCurrent(PairMember member) => member.Pod?.Checksum == member.Set.Template.Checksum && postponed.Find(member.Node) is null;
     }
 
     /// <returns>A description of the holder's failure; null if it passed the trial.</returns>

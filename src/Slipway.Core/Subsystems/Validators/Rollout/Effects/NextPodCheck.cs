@@ -15,6 +15,7 @@ internal sealed class NextPodCheck(
     ICluster kubernetes,
     ITalosFleet fleet,
     IdentitySwitch identities,
+    PostponedUpdates postponed,
     RunLog log,
     RunClock clock
 )
@@ -28,6 +29,7 @@ internal sealed class NextPodCheck(
             run.Kubernetes,
             run.Ports.Fleet,
             IdentitySwitch.For(run),
+            run.Postponed,
             run.Log,
             run.Clock
         );
@@ -206,7 +208,10 @@ internal sealed class NextPodCheck(
         CancellationToken cancellationToken
     )
     {
-        var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+        // The next pod comes from the StatefulSet as it will be after a postponed update.
+        var sets = (await kubernetes.ValidatorsAsync(cancellationToken))
+            .Select(live => postponed.Find(live.Node) is { } wanted && wanted.Id == live.Id ? new(wanted) : live)
+            .ToList();
         if (sets.WantedOn(node).FirstOrDefault() is not { } set)
         {
             return default;

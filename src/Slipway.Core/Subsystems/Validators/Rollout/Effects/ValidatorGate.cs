@@ -18,6 +18,7 @@ internal sealed class ValidatorGate(
     ValidatorRoster roster,
     PairGate pairs,
     NextPodCheck successors,
+    PostponedUpdates postponed,
     IFacts latest,
     RunLog log,
     RunClock clock
@@ -51,6 +52,7 @@ internal sealed class ValidatorGate(
             ValidatorRoster.For(run, clients, troubles),
             PairGate.For(run, wipes),
             NextPodCheck.For(run),
+            run.Postponed,
             run.Facts,
             run.Log,
             run.Clock
@@ -92,14 +94,25 @@ internal sealed class ValidatorGate(
         }
     }
 
+    /// <summary>Waits until the node's validator may stop, and then makes the postponed update of its StatefulSet.</summary>
     /// <exception cref="SlipwayException">TimedOut: no safe moment came. Unsafe: the validator is running but does not respond.</exception>
     public async Task AwaitTurnAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (!await roster.MayRunAsync(node, cancellationToken))
+        if (await roster.MayRunAsync(node, cancellationToken))
         {
-            return;
+            await AwaitSafeMomentAsync(node, cancellationToken);
         }
 
+        if (postponed.Find(node.Name) is not null)
+        {
+            // Block switches, so that the node cannot become the holder between the trial and the update.
+            await using var block = await switches.BlockAsync(node, cancellationToken);
+            await postponed.ApplyAsync(node.Name, cancellationToken);
+        }
+    }
+
+    private async Task AwaitSafeMomentAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
         await pairs.EnterAsync(node, cancellationToken);
         var turn = new Turn(node, clock.Now);
         Wait? wait = null;

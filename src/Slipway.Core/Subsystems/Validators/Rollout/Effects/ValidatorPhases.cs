@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Rollbacks.Effects;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -9,6 +8,7 @@ internal sealed class ValidatorsPhase(
     ValidatorFacts facts,
     IdentitySwitch identities,
     NextPodCheck successors,
+    StatefulSetWriter writer,
     ICluster kubernetes,
     DesiredState desired,
     IFacts latest,
@@ -22,6 +22,7 @@ internal sealed class ValidatorsPhase(
             ValidatorFacts.For(run),
             IdentitySwitch.For(run),
             NextPodCheck.For(run),
+            StatefulSetWriter.For(run),
             run.Kubernetes,
             run.Wanted,
             run.Facts,
@@ -124,28 +125,17 @@ internal sealed class ValidatorsPhase(
             await successors.PrepareChangesAsync(desired, observed, cancellationToken);
         }
 
-        if (actions.Any(action => sets.GetValueOrDefault(action.Target)?.Live is { } live && live.Set.Pair is not null))
-        {
-            // Save only the StatefulSets of the spec's validators. A rollback must never restore one from 'validator manifest', because its
-            // pod ignores the holder record.
-            FormerFiles.KeepValidators(
-                effects,
-                members.Select(member => member.Set).Where(set => set.Pair is not null).Select(set => set.Manifest)
-            );
-        }
-
         foreach (var action in actions)
         {
-            await effects.EffectAsync(action, () => CarryOutAsync(action));
+            await (
+                sets.TryGetValue(action.Target, out var set)
+                    ? writer.ApplyAsync(set, action, cancellationToken)
+                    : effects.EffectAsync(action, () => CarryOutAsync(action))
+            );
         }
 
         Task CarryOutAsync(PlannedAction action)
         {
-            if (sets.TryGetValue(action.Target, out var set))
-            {
-                return WriteAsync(set, cancellationToken);
-            }
-
             if (services.TryGetValue(action.Target, out var served))
             {
                 return WriteServiceAsync(served.Validator, served.Pair.Service, cancellationToken);
@@ -187,43 +177,6 @@ internal sealed class ValidatorsPhase(
                 cancellationToken
             ),
         };
-    }
-
-    private async Task WriteAsync(WantedSet set, CancellationToken cancellationToken)
-    {
-        if (set.Live is not { Set: var live })
-        {
-            await kubernetes.ApplyAsync(ValidatorManifest.Namespace(set.Wanted.Id.Namespace), cancellationToken);
-            await successors.PrepareStartAsync(set.Wanted, cancellationToken);
-            await kubernetes.ApplyAsync(set.Wanted.Manifest, cancellationToken);
-            return;
-        }
-
-        await successors.PrepareStartAsync(set.Wanted, cancellationToken);
-        var template = set.Wanted.Template.Json.AsObject();
-        if (set.Live.Pod is not null && live.Pair != set.Validator.Name)
-        {
-            var marks = new JsonObject { ["labels"] = new JsonObject { [ValidatorManifest.PairLabel] = set.Validator.Name } };
-            if (ValidatorPlanner.IsTakenOver(set))
-            {
-                marks["annotations"] = new JsonObject { [ValidatorObjects.Checksum] = set.Wanted.Template.Checksum };
-            }
-
-            await kubernetes.PatchAsync(live.PodId, new() { ["metadata"] = marks }, dryRun: false, cancellationToken);
-        }
-
-        // Use a patch, because kubectl may own the fields. The patch also removes manual additions to the pod template.
-        var patch = new JsonObject
-        {
-            ["metadata"] = new JsonObject { ["labels"] = new JsonObject { [ValidatorManifest.PairLabel] = set.Validator.Name } },
-            ["spec"] = new JsonObject
-            {
-                ["replicas"] = set.Wanted.Replicas,
-                ["updateStrategy"] = new JsonObject { ["type"] = "OnDelete", ["rollingUpdate"] = null },
-                ["template"] = ManifestPatch.Create(template, live.Template.Json.AsObject()),
-            },
-        };
-        await kubernetes.PatchAsync(live.Id, patch, dryRun: false, cancellationToken);
     }
 }
 

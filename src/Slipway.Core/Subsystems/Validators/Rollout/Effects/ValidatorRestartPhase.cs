@@ -10,6 +10,8 @@ internal sealed class ValidatorRestartPhase(
     ValidatorFacts facts,
     ValidatorGate gate,
     NextPodCheck successors,
+    StatefulSetWriter writer,
+    PostponedUpdates postponed,
     ICluster kubernetes,
     KubernetesFacts api,
     IFacts latest,
@@ -30,6 +32,8 @@ internal sealed class ValidatorRestartPhase(
             ValidatorFacts.For(run),
             ValidatorGate.For(run),
             NextPodCheck.For(run),
+            StatefulSetWriter.For(run),
+            run.Postponed,
             run.Kubernetes,
             KubernetesFacts.For(run),
             run.Facts,
@@ -42,6 +46,23 @@ internal sealed class ValidatorRestartPhase(
         isAsked || desired is { Spec.Validators.Count: > 0, Scope: null } ? facts.AwaitAsync(cancellationToken) : Task.CompletedTask;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        // Postpone again from the current facts, because Kubernetes may have been unreachable when the run began.
+        foreach (var (set, update) in isAsked ? [] : ValidatorPlanner.ListPostponed(desired, latest.Snapshot()))
+        {
+            await writer.ApplyAsync(set, update, cancellationToken);
+        }
+
+        await RestartAsync(actions, cancellationToken);
+
+        // An update is left only if its pod was already terminating, and so needed no restart.
+        foreach (var node in postponed.Nodes)
+        {
+            await postponed.ApplyAsync(node, cancellationToken);
+        }
+    }
+
+    private async Task RestartAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         List<(NodeSpec Node, StatefulSetView Set)> validators =
         [

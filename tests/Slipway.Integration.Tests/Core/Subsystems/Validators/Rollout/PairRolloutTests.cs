@@ -310,7 +310,11 @@ public sealed class PairRolloutTests
         pair.ChangeSpec(Validator with { Image = "registry.example/agave:v4.5.1" });
         pair.World.Nodes["w2"].LacksImages = true;
 
-        await pair.AssertRefusedAsync(refusal, () => WriteStatefulSetsAsync(pair));
+        var phase = new PhaseDefinition(PhaseIds.ValidatorSettings, "Settings", ValidatorPlanner.Update, run =>
+            ValidatorsPhase.For(run, ValidatorStage.Objects)
+        );
+
+        await pair.AssertRefusedAsync(refusal, () => pair.RunAsync(new RunPhases(phase)));
     }
 
     [Theory]
