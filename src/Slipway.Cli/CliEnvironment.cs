@@ -58,7 +58,8 @@ public sealed record CliEnvironment
         var ansi = Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
         return new CliEnvironment
         {
-            In = Console.In,
+            // Like a file, piped text may begin with a byte order mark.
+            In = Console.IsInputRedirected ? new StreamReader(Console.OpenStandardInput(), Encoding.UTF8) : Console.In,
             Out = Console.Out,
             Error = Console.Error,
             OutIsTerminal = ansi && !Console.IsOutputRedirected,

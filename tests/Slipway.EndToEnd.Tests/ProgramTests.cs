@@ -33,6 +33,16 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    public async Task Standard_input_may_be_UTF_16()
+    {
+        const string Script = "echo 'machine: {nodeAnnotations: {site: fra}}' | iconv -t UTF-16 | \"$0\" config redact -";
+
+        var run = await SlipwayProcess.RunAsync(new SlipwayProcess.Start { Program = "/bin/sh" }, ["-c", Script, SlipwayProcess.Program]);
+
+        Assert.True(run.Out.Contains("nodeAnnotations", StringComparison.Ordinal), run.Out + run.Error);
+    }
+
+    [Fact]
     public async Task A_command_that_does_not_exist_ends_with_3_and_one_clear_line()
     {
         var run = await SlipwayProcess.RunAsync("lunch");
