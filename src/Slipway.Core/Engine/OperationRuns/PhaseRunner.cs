@@ -105,13 +105,13 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     }
 
     /// <summary>
-    /// Clears the wipe record of each node that an interrupted run wiped and that has since been reinstalled. A later command can then wipe
-    /// the node again.
+    /// Clears the wipe record of each node that an earlier run wiped or powered off, and that has since been reinstalled. A later command
+    /// can then wipe the node again.
     /// </summary>
     private void ClearCompletedWipes()
     {
         var resets = new ResetFile(run.Folder);
-        foreach (var name in resets.FindUnfinished(run.Ports.Time.GetUtcNow()))
+        foreach (var name in resets.FindUnfinished(run.Ports.Time.GetUtcNow()).Union(resets.FindPoweredOff().Keys))
         {
             if (run.Facts.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured })
             {

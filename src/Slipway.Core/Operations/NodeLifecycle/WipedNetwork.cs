@@ -27,6 +27,12 @@ internal static class WipedNetwork
     public static IEnumerable<string> Warnings(DepartureState state)
     {
         var node = state.Node;
+        if (state is { Departure.PowersOff: true, IsBlank: true })
+        {
+            yield return $"{node.Name} is in maintenance mode, in which Slipway cannot power it off; until you do, anyone who reaches "
+                + $"{node.Address} can configure it";
+        }
+
         if (KeptNetwork.Find(node, state.Machine).Gap is { } gap && state is { NeedsWipe: true, Departure.PowersOff: false })
         {
             yield return $"{node.Name} may not respond after the wipe, which deletes its network with its config: {gap}. "

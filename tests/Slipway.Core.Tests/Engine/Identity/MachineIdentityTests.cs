@@ -178,6 +178,34 @@ public sealed class MachineIdentityTests
         Assert.StartsWith("its fingerprint differs", unproven?.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Vote111111111111111111111111111111111111111", false, true)]
+    [InlineData("Vote111111111111111111111111111111111111111", true, false)]
+    [InlineData(null, false, false)]
+    public void A_node_that_gets_a_staked_key_needs_a_fingerprint(string? voteAccount, bool isJustWiped, bool isNeeded)
+    {
+        var node = s_w1 with { MaintenanceFingerprint = null };
+        var spec = s_spec with
+        {
+            Validators =
+            [
+                new()
+                {
+                    Name = "main",
+                    Image = "agave",
+                    Nodes = ["w1"],
+                    VoteAccount = voteAccount,
+                },
+            ],
+        };
+        var nodes = new Dictionary<string, NodeObservation> { ["w1"] = s_blank with { Fingerprint = "new" } };
+        var local = new LocalObservation { Wiped = isJustWiped ? new HashSet<string> { "w1" } : [] };
+
+        var unproven = BlankMachineCheck.Find(spec, [node], new ObservedState(nodes, ClusterObservation.Nothing, local));
+
+        Assert.Equal(isNeeded, unproven.Count > 0);
+    }
+
     [Fact]
     public void A_machine_at_a_lease_is_untrusted_if_its_fingerprint_differs()
     {

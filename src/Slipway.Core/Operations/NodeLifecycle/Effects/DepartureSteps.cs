@@ -412,6 +412,9 @@ internal sealed class DepartureSteps(
             cancellationToken
         );
         ThrowIfNotWiped(after);
+
+        // Talos stops its API before it wipes, and reboots if the wipe fails (Talos: v1alpha1_sequencer.go, Reset).
+        log.Notice($"{_node.Name} no longer reports on its wipe; check that its machine is powered off", warning: true);
     }
 
     private void ThrowIfNotWiped(NodeObservation after)
