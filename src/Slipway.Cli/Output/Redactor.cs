@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Slipway.Core.Secrets;
@@ -9,8 +10,8 @@ namespace Slipway.Cli.Output;
 
 /// <summary>
 /// Masks registered secrets in output, in case one leaks despite being wrapped in <see cref="Sensitive"/>. A secret is matched as plain
-/// text, in base64 and in JSON-escaped form; a PEM block is also matched line by line. If a whole config file is registered, only the keys,
-/// tokens and secrets in it are masked. Thread-safe.
+/// text, in base64, and escaped for JSON or a shell; a PEM block is also matched line by line. If a whole config file is registered, only
+/// the keys, tokens and secrets in it are masked. Thread-safe.
 /// </summary>
 public sealed partial class Redactor
 {
@@ -99,6 +100,8 @@ public sealed partial class Redactor
 
         Add(secret);
         Add(JsonEncodedText.Encode(secret).Value);
+        Add(JsonEncodedText.Encode(secret, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
+        Add(secret.Replace("'", @"'\''", StringComparison.Ordinal));
         Add(Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)));
         // talosctl includes the last newline when it encodes PEM.
         Add(Convert.ToBase64String(Encoding.UTF8.GetBytes(secret + "\n")));

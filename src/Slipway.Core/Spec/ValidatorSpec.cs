@@ -43,6 +43,9 @@ internal sealed record ValidatorSpec
 
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The names that the arguments of any node refer to.</summary>
+    public IEnumerable<string> UsedVariables => NodeArguments.Values.Prepend(Arguments).SelectMany(arguments => arguments.Used);
+
     /// <summary>The spec's variables that the arguments refer to. They are not part of the validator's environment.</summary>
     public IReadOnlyDictionary<string, string> SpecVariables { get; init; } = new Dictionary<string, string>();
 

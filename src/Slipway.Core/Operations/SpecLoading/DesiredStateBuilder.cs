@@ -164,6 +164,10 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             if (file.IsDecrypted)
             {
                 KeepSecret(variables.Values.SelectMany(variable => variable.Text.Split('\n')));
+
+                // A start script splits a value into words, which are then printed separately.
+                var inArguments = variables.Where(variable => spec.Validators.Any(one => one.UsedVariables.Contains(variable.Key)));
+                KeepSecret(inArguments.SelectMany(variable => variable.Value.Text.Split()));
             }
         }
 

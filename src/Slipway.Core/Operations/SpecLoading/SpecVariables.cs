@@ -57,7 +57,7 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
 
     private ValidatorSpec Fill(ValidatorSpec validator, int index)
     {
-        var used = validator.NodeArguments.Values.Prepend(validator.Arguments).SelectMany(arguments => arguments.Used).ToHashSet();
+        var used = validator.UsedVariables.ToHashSet();
         var scope = FaultScope.Validator(validator.Name);
         return validator with
         {

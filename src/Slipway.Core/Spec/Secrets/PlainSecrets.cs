@@ -171,9 +171,13 @@ internal static partial class PlainSecrets
     [GeneratedRegex($@"({SecretName}|\.auth)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
     private static partial Regex SecretPath();
 
-    /// <summary>Matches a password in a URL, and a setting such as TS_AUTHKEY=value or 'password: value'.</summary>
+    /// <summary>
+    /// Matches a password in a URL, a setting such as TS_AUTHKEY=value or 'password: value', and the login in Agave's
+    /// SOLANA_METRICS_CONFIG, except for those that Anza publishes.
+    /// </summary>
     [GeneratedRegex(
-        $@"://[^\s/:@]+:(?!\$\{{)[^\s/@]+@|{SecretName}[""']? ?(= ?|: +|:(?=""))[""']?(?!true|false|null|ENC\[)\w",
+        $@"://[^\s/:@]+:(?!\$\{{)[^\s/@]+@|{SecretName}[""']? ?(= ?|: +|:(?=""))[""']?(?!true|false|null|ENC\[)\w"
+            + @"|\bu=(?!mainnet-beta_write,|testnet_write,|scratch_writer,)[\w-]+,p=\w",
         RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
     )]
     private static partial Regex Login();

@@ -36,8 +36,8 @@ internal static partial class SpecCredentials
     public static bool HasApiKey(string url) =>
         PlainSecrets.IsSecretText(url) || (Uri.TryCreate(url, UriKind.Absolute, out var parsed) && LooksRandom(parsed.PathAndQuery));
 
-    /// <summary>True if a text has a long run of both letters and digits, or a UUID.</summary>
-    public static bool LooksRandom(string text) => RandomPart().IsMatch(text);
+    /// <summary>True if a text has a UUID or a long run of both letters and digits, other than an image's digest.</summary>
+    public static bool LooksRandom(string text) => RandomPart().IsMatch(text.Split("sha256:")[0]);
 
     private static IEnumerable<SpecCredential> FindInYaml(string? yaml, string prefix) =>
         from root in yaml is null ? [] : SopsFile.ReadDocuments(yaml)

@@ -148,7 +148,8 @@ internal static class SpecValidatorFindings
                 continue;
             }
 
-            yield return argument.Word!.IsOfScript
+            // In a list item, only the braces tell a reference from a literal dollar sign.
+            yield return argument.Word!.IsOfScript || VariableReference.MayBeIn(argument.Text)
                 ? Error(option, message, Expected, "Slipway runs no $(command), so write its result; single quotes keep a literal '$'")
                 : Warning(option, $"{message}, so the client gets the text as it is", Expected);
         }

@@ -90,6 +90,40 @@ public sealed class OwnPatchesTests : IDisposable
         Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [Trait("Needs", "sops")]
+    [InlineData("LEAKone'LEAKtwo", "table")]
+    [InlineData("LEAKone\"LEAKtwo", "json")]
+    [InlineData("LEAKfirst --rpc-bigtable-app-profile-id LEAKsecond", "json")]
+    public async Task An_encrypted_argument_is_masked_after_quoting_and_splitting(string value, string format)
+    {
+        using var sops = new SopsKey();
+        _environment["SLIPWAY_SOPS"] = sops.Program;
+        sops.WriteRule(_folder.Path);
+        File.WriteAllText(_folder["values.yaml"], $"word: {value}\n");
+        await sops.ShellAsync(_folder.Path, "sops encrypt -i values.yaml");
+        WriteValidator("variableFiles: [values.yaml]", "'--rpc-bigtable-instance-name ${word}'");
+
+        var said = await RunAsync(ExitCodes.Ok, "validator", "arguments", "-o", format);
+
+        Assert.Contains("--rpc-bigtable-instance-name", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("LEAK", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_reference_without_a_value_in_a_list_of_arguments_is_an_error()
+    {
+        WriteValidator("", "['--rpc-bigtable-instance-name=${lost}']");
+
+        Assert.Contains("the variable lost, which nothing sets", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("u=mine,p=hunter2", true)]
+    [InlineData("u=mainnet-beta_write,p=password", false)]
+    public void The_login_for_Agaves_metrics_is_a_secret_unless_it_is_public(string login, bool isSecret) =>
+        Assert.Equal(isSecret, PlainSecrets.IsSecretText($"host=https://metrics.example,db=a,{login}"));
+
     [Fact]
     public async Task Helm_values_are_not_printed_with_a_reference_that_has_no_value()
     {
@@ -356,6 +390,17 @@ public sealed class OwnPatchesTests : IDisposable
             """
         );
     }
+
+    private void WriteValidator(string keys, string arguments) =>
+        WriteSpec(
+            $$"""
+              - {name: w2, address: 192.0.2.22, role: worker, install: {disk: /dev/sda}, profile: agave, disks: {ledger: {serial: A} } }
+            validators: [{name: main, image: "registry.example/agave:v4.5.0", cluster: testnet, nodes: [w2], arguments: {{arguments}} }]
+            policies: {gossip: 8000-8030}
+            {{keys}}
+            """,
+            "machine: {env: {A: b}}"
+        );
 
     private string ReadExport() =>
         string.Concat(Directory.GetFiles(_folder["exported"], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
