@@ -35,7 +35,7 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
         Departure.IsRemoved
         && Machine is { IsSilent: true }
         && Observed.Local.PoweredOff.TryGetValue(Node.Name, out var boot)
-        && Cluster.Nodes?.Any(registered => registered.Name == Node.Name && registered.BootId != boot) != true;
+        && (Cluster.Nodes?.FirstOrDefault(registered => registered.Name == Node.Name)?.BootId ?? boot) == boot;
 
     /// <summary>True if there is a machine to drain and wipe. An unreachable machine counts, because it may still run.</summary>
     public bool NeedsWipe => !Departure.IsDead && !HasRejoined && !HasLostAddress && !IsBlank && !IsPoweredOff;
