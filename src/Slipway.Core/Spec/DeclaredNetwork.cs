@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.MachineConfig.Formats;
@@ -15,29 +17,13 @@ internal static class DeclaredNetwork
     /// <summary>Linux's IFNAMSIZ, without the terminating null byte.</summary>
     public const int LongestLinkName = 15;
 
+    /// <summary>A plan asks for each node's network many times, and a node is used with few different cluster settings.</summary>
+    private static readonly ConditionalWeakTable<NodeSpec, ConcurrentDictionary<(NetworkSpec, bool), NodeNetwork>> s_derived = [];
+
     /// <summary>Returns the network that the node has without any patches or base config.</summary>
     /// <param name="classic">True for machine.network.interfaces, false for the documents of Talos 1.12.</param>
-    public static NodeNetwork Read(NodeSpec node, NetworkSpec network, bool classic)
-    {
-        var isControlPlane = node.Role == NodeRole.ControlPlane;
-        var settings = new NetworkSettings
-        {
-            IsControlPlane = isControlPlane,
-            HasDefaultDhcp = classic || !node.Interfaces.Any(),
-            KubeletSubnets = KubeletSubnets(node, network),
-            EtcdSubnets = isControlPlane ? PrivateSubnets(node, network) : [],
-            PodCidrs = network.PodCidrs,
-            ServiceCidrs = network.ServiceCidrs,
-        };
-        var links = node.Interfaces.SelectMany(link => Links(node, link, network, classic)).ToList();
-        if (VirtualIpPlace(node, network) is var (holder, isVlan))
-        {
-            var name = isVlan ? VlanName(holder.Name, holder.Vlan!.Id, classic) : holder.Name;
-            links = links.ConvertAll(link => link.Name == name ? link with { VirtualIps = [network.VirtualIp!] } : link);
-        }
-
-        return new NodeNetwork(links, settings, node.Address);
-    }
+    public static NodeNetwork Read(NodeSpec node, NetworkSpec network, bool classic) =>
+        s_derived.GetOrCreateValue(node).GetOrAdd((network, classic), _ => Derive(node, network, classic));
 
     /// <summary>
     /// Chooses the link for <see cref="NetworkSpec.VirtualIp"/>: the link whose subnet contains the address. If the subnets are unknown
@@ -127,6 +113,28 @@ internal static class DeclaredNetwork
         return parent.Length + (classic ? ".4094".Length : suffix.Length) <= LongestLinkName
             ? parent + suffix
             : parent[..4] + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parent)), 0, 3) + suffix;
+    }
+
+    private static NodeNetwork Derive(NodeSpec node, NetworkSpec network, bool classic)
+    {
+        var isControlPlane = node.Role == NodeRole.ControlPlane;
+        var settings = new NetworkSettings
+        {
+            IsControlPlane = isControlPlane,
+            HasDefaultDhcp = classic || !node.Interfaces.Any(),
+            KubeletSubnets = KubeletSubnets(node, network),
+            EtcdSubnets = isControlPlane ? PrivateSubnets(node, network) : [],
+            PodCidrs = network.PodCidrs,
+            ServiceCidrs = network.ServiceCidrs,
+        };
+        var links = node.Interfaces.SelectMany(link => Links(node, link, network, classic)).ToList();
+        if (VirtualIpPlace(node, network) is var (holder, isVlan))
+        {
+            var name = isVlan ? VlanName(holder.Name, holder.Vlan!.Id, classic) : holder.Name;
+            links = links.ConvertAll(link => link.Name == name ? link with { VirtualIps = [network.VirtualIp!] } : link);
+        }
+
+        return new NodeNetwork(links, settings, node.Address);
     }
 
     private static IEnumerable<NetworkLink> Links(NodeSpec node, InterfaceSpec link, NetworkSpec network, bool classic)

@@ -3,6 +3,8 @@ namespace Slipway.Core.Spec;
 /// <summary>Lists the nodes' source addresses, which the firewall, the network policies and the XDP filter must allow.</summary>
 internal static class NodeAddresses
 {
+    private static readonly NetworkSpec s_defaultNetwork = new();
+
     /// <summary>
     /// Returns the <see cref="NodeNetwork.Sources"/> of the nodes, sorted so that reordering the nodes in the spec causes no change.
     /// </summary>
@@ -31,5 +33,5 @@ internal static class NodeAddresses
     /// <summary>
     /// Returns the node's network. Default cluster settings are sufficient, because static addresses do not depend on them.
     /// </summary>
-    private static NodeNetwork Network(NodeSpec node) => node.FinalNetwork ?? DeclaredNetwork.Read(node, new NetworkSpec(), classic: false);
+    private static NodeNetwork Network(NodeSpec node) => node.FinalNetwork ?? DeclaredNetwork.Read(node, s_defaultNetwork, classic: false);
 }

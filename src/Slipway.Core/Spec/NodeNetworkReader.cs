@@ -52,9 +52,7 @@ internal static partial class NodeNetworkReader
     /// </summary>
     public static IEnumerable<IPAddress> ReadVirtualIps(string text) =>
         text.Contains("vip", StringComparison.OrdinalIgnoreCase)
-            ? Read(MachineConfigText.Parse("config", text, new List<Diagnostic>()), "")
-                .Links.Where(link => link.Name.Length > 0)
-                .SelectMany(link => link.VirtualIps)
+            ? Read(MachineConfigText.ReadShared(text), "").Links.Where(link => link.Name.Length > 0).SelectMany(link => link.VirtualIps)
             : [];
 
     /// <summary>True if the document disables the default DHCP on all links (Talos: container.go, RunDefaultDHCPOperators).</summary>

@@ -13,6 +13,8 @@ public static class MachineConfigText
     /// <summary>Top-level keys by which Talos recognizes the legacy document, which has no kind.</summary>
     private static readonly string[] s_legacyKeys = ["machine", "cluster", "debug", "persist"];
 
+    private static readonly TextCache<IReadOnlyList<ConfigDocument>> s_shared = new();
+
     /// <summary>
     /// Parses the documents of a config in order and skips empty documents. Reports invalid YAML, a document that is not a map, a missing
     /// kind or apiVersion, and duplicate documents.
@@ -28,6 +30,32 @@ public static class MachineConfigText
         var documents = Parse(file, text, findings);
         return findings.Count == 0 ? documents : throw new BadInputException(findings);
     }
+
+    /// <summary>
+    /// Returns the valid documents of a config, which the caller must not change. Callers share them, because one plan reads each config
+    /// dozens of times.
+    /// </summary>
+    internal static IReadOnlyList<ConfigDocument> ReadShared(string text) => ReadShared("config", text, []);
+
+    /// <inheritdoc cref="ReadShared(string)"/>
+    internal static IReadOnlyList<ConfigDocument> ReadShared(string file, string text, List<Diagnostic> findings)
+    {
+        if (s_shared.Find(text) is { } shared)
+        {
+            return shared;
+        }
+
+        var documents = Parse(file, text, findings);
+        if (findings.Count == 0)
+        {
+            s_shared.Add(text, documents);
+        }
+
+        return documents;
+    }
+
+    /// <summary>Returns the valid documents of a config, which the caller may change.</summary>
+    internal static IReadOnlyList<ConfigDocument> ReadCopy(string text) => Parse("config", text, []);
 
     /// <summary>Parses the documents from YAML that is already loaded.</summary>
     internal static IReadOnlyList<ConfigDocument> Parse(string file, IReadOnlyList<YamlNode> roots, ICollection<Diagnostic> findings)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -13,18 +12,11 @@ namespace Slipway.MachineConfig.Yaml;
 /// </summary>
 public static class YamlText
 {
-    private const int MaxKept = 64;
-
-    private const int LongestKept = 32 * 1024;
-
     /// <summary>
-    /// Caches the parser events of recently scanned valid texts, because a run reads each machine config dozens of times and scanning
-    /// dominates the cost. Events are immutable, and each caller builds separate nodes from them. The events contain secrets, so an entry
-    /// lives no longer than its text.
+    /// The parser events of valid texts, because a patch is read once for each node and scanning dominates the cost. Events are immutable,
+    /// and each caller builds separate nodes from them.
     /// </summary>
-    private static readonly ConditionalWeakTable<string, Tuple<YamlLimits, IReadOnlyList<ParsingEvent>>> s_scanned = [];
-
-    private static int s_kept;
+    private static readonly TextCache<Tuple<YamlLimits, IReadOnlyList<ParsingEvent>>> s_scanned = new();
 
     /// <summary>The roots of all non-empty documents in <paramref name="text"/>; none when there are error findings.</summary>
     /// <param name="file">The file name to use in findings.</param>
@@ -86,7 +78,7 @@ public static class YamlText
         var scan = new YamlScanState(file, limits, findings);
         try
         {
-            var events = s_scanned.TryGetValue(text, out var kept) && kept.Item1 == limits ? kept.Item2 : null;
+            var events = s_scanned.Find(text) is { } kept && kept.Item1 == limits ? kept.Item2 : null;
             if (events is null)
             {
                 if (!scan.Run(text))
@@ -95,9 +87,9 @@ public static class YamlText
                 }
 
                 events = scan.Events;
-                if (findings.Count == 0 && text.Length <= LongestKept)
+                if (findings.Count == 0)
                 {
-                    Keep(text, limits, events);
+                    s_scanned.Add(text, Tuple.Create(limits, events));
                 }
             }
 
@@ -135,16 +127,6 @@ public static class YamlText
 
     /// <summary>True for the root node of an empty document, or for an explicit null.</summary>
     public static bool IsEmpty(YamlNode node) => node is YamlScalarNode scalar && YamlScalars.KindOf(scalar) == YamlScalarKind.Null;
-
-    private static void Keep(string text, YamlLimits limits, IReadOnlyList<ParsingEvent> events)
-    {
-        if (Interlocked.Increment(ref s_kept) % MaxKept == 0)
-        {
-            s_scanned.Clear();
-        }
-
-        s_scanned.AddOrUpdate(text, Tuple.Create(limits, events));
-    }
 
     private static Diagnostic Unreadable(string file, Mark at, string message, string hint) =>
         Diagnostic.AtLine(

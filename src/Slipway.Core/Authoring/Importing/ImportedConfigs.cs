@@ -179,7 +179,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, ImportedSpecBuilder t
     private Sensitive? Correct(LiveNode node, Sensitive live, IReadOnlyList<Diagnostic> findings)
     {
         var request = Request(node, []);
-        var config = new BaseConfig(node.Talos, MachineConfigText.Parse("config", live.Reveal(), new List<Diagnostic>()));
+        var config = new BaseConfig(node.Talos, MachineConfigText.ReadShared(live.Reveal()));
         var install = findings.Any(finding => finding.Severity == Severity.Error && IsOfInstall(finding.Path))
             ? InstallPatch.For(config, request).Select(patch => new PatchSource("install", ConfigWriter.Write(patch)))
             : [];

@@ -93,7 +93,7 @@ public sealed record LiveNode(NodeObservation Seen, string Address, string? Regi
 
     internal NodeNetwork Network => field ??= NodeNetworkReader.Read(Documents, Address);
 
-    private IReadOnlyList<ConfigDocument> Documents => field ??= MachineConfigText.Parse("config", Config.Reveal(), new List<Diagnostic>());
+    private IReadOnlyList<ConfigDocument> Documents => field ??= MachineConfigText.ReadShared(Config.Reveal());
 
     internal RunningSettings Settings => field ??= RunningSettings.Read(Config.Reveal(), Talos);
 

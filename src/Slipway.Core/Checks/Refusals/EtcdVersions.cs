@@ -70,7 +70,7 @@ internal static class EtcdVersions
 
     private static string? FindPin(Sensitive? config, ReleaseVersion talos)
     {
-        var documents = MachineConfigText.Parse("config", config?.Reveal() ?? "", new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(config?.Reveal() ?? "");
         return new BaseConfig(talos, documents).Text(ConfigDocument.LegacyKind, "cluster.etcd.image") is { Length: > 0 } pin ? pin : null;
     }
 }

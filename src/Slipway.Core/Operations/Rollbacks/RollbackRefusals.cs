@@ -91,10 +91,7 @@ internal static class RollbackRefusals
         node with
         {
             Disks = new Dictionary<string, DataDiskSpec>(),
-            FinalNetwork = NodeNetworkReader.Read(
-                MachineConfigText.Parse("config", target.Configs[node.Name].Reveal(), new List<Diagnostic>()),
-                node.Address
-            ),
+            FinalNetwork = NodeNetworkReader.Read(MachineConfigText.ReadShared(target.Configs[node.Name].Reveal()), node.Address),
         };
 
     private static IEnumerable<(string Node, string Message)> Split(ChangeRefusal refusal) =>

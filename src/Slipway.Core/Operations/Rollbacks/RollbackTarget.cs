@@ -108,7 +108,7 @@ internal static class RollbackTarget
     /// <summary>Returns the serial number or WWID of the install disk; null if the config selects it by device path.</summary>
     private static string? ReadInstallDiskId(Sensitive text, ReleaseVersion talos)
     {
-        var config = new BaseConfig(talos, MachineConfigText.Parse("config", text.Reveal(), new List<Diagnostic>()));
+        var config = new BaseConfig(talos, MachineConfigText.ReadShared(text.Reveal()));
         return config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.serial")
             ?? config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.wwid")
             ?? ParseDiskSelector(config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match"));

@@ -48,7 +48,7 @@ internal static class TaintPlanner
     /// </summary>
     private static bool TaintsControlPlane(Sensitive config)
     {
-        var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(config.Reveal());
         var cluster = documents.FirstOrDefault(document => document.IsLegacy)?.Root.Find("cluster") as YamlMappingNode;
         return documents.Any(document => document.Kind == "KubeNodeConfig")
             ? ReadAll(config).Any(taint => taint.Key == "node-role.kubernetes.io/control-plane")

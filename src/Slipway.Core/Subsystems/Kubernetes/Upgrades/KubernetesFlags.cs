@@ -38,7 +38,7 @@ internal static class KubernetesFlags
     /// </summary>
     public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
     {
-        var documents = KubernetesImages.Parse(live);
+        var documents = MachineConfigText.ReadCopy(live);
         return CorrectInPlace(documents, wanted, parts).Count > 0 ? MachineConfigText.Write(documents) : null;
     }
 
@@ -49,8 +49,8 @@ internal static class KubernetesFlags
     public static string? ReplaceApiServer(string live, string wanted)
     {
         var part = KubernetesPart.ApiServer;
-        var documents = KubernetesImages.Parse(live);
-        var wantedDocuments = KubernetesImages.Parse(wanted);
+        var documents = MachineConfigText.ReadCopy(live);
+        var wantedDocuments = MachineConfigText.ReadShared(wanted);
         var hasSameForm = documents.Any(own => own.Kind == part.Kind) == wantedDocuments.Any(own => own.Kind == part.Kind);
         if (!hasSameForm || part.FindSection(documents) is not { } section || part.FindSection(wantedDocuments) is not { } settings)
         {
@@ -74,7 +74,7 @@ internal static class KubernetesFlags
 
     /// <summary>Lists the components that <see cref="Correct"/> would change.</summary>
     public static IReadOnlyList<KubernetesPart> FindOutdated(string live, string wanted) =>
-        CorrectInPlace(KubernetesImages.Parse(live), wanted, KubernetesStep.All.SelectMany(step => step.Parts));
+        CorrectInPlace(MachineConfigText.ReadCopy(live), wanted, KubernetesStep.All.SelectMany(step => step.Parts));
 
     private static bool ChangesFile(ConfigChange change) =>
         change.Kind != ChangeKind.Removed && (ConfigPaths.IsBelow(change.Path, "machine.files") || change.DocumentKind == "EtcFileConfig");
@@ -86,7 +86,7 @@ internal static class KubernetesFlags
         IEnumerable<KubernetesPart> parts
     )
     {
-        var wantedDocuments = KubernetesImages.Parse(wanted);
+        var wantedDocuments = MachineConfigText.ReadShared(wanted);
         var corrected = new List<KubernetesPart>();
         foreach (var part in parts)
         {
@@ -146,7 +146,7 @@ internal static class KubernetesFlags
 
     private static IEnumerable<string> ListNames(string config)
     {
-        var documents = KubernetesImages.Parse(config);
+        var documents = MachineConfigText.ReadShared(config);
         foreach (var part in KubernetesStep.All.SelectMany(step => step.Parts))
         {
             var section = part.FindSection(documents);

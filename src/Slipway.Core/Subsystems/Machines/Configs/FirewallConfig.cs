@@ -44,7 +44,8 @@ internal sealed class FirewallConfig
 
     private bool HasEtcdRule { get; }
 
-    public static FirewallConfig Read(Sensitive config) => s_read.GetValue(config, text => new(text, Parse(text.Reveal())));
+    public static FirewallConfig Read(Sensitive config) =>
+        s_read.GetValue(config, text => new(text, MachineConfigText.ReadShared(text.Reveal())));
 
     public bool HasSameRules(FirewallConfig other) => _rules == other._rules;
 
@@ -65,7 +66,7 @@ internal sealed class FirewallConfig
         string[] parts = [.. Describe(added), "without", .. Describe(removed), .. subnets.Describe()];
         if (_lastEdit is not { } last || !last.Key.SequenceEqual(parts))
         {
-            var documents = Parse(Text.Reveal());
+            var documents = MachineConfigText.ReadCopy(Text.Reveal());
             subnets.AddTo(documents);
             var groups = rules.ListRequired().ToDictionary(rule => rule.Name, rule => rule.Nodes);
             foreach (var rule in documents.Where(FirewallChain.IsRule))
@@ -86,9 +87,10 @@ internal sealed class FirewallConfig
 
     /// <summary>Returns the config with the whole firewall of another config.</summary>
     public FirewallConfig WithRulesOf(FirewallConfig other) =>
-        HasSameRules(other) ? this : Write([.. ListOtherDocuments(), .. Parse(other._rules)]);
+        HasSameRules(other) ? this : Write([.. ListOtherDocuments(), .. MachineConfigText.ReadShared(other._rules)]);
 
-    private IEnumerable<ConfigDocument> ListOtherDocuments() => Parse(Text.Reveal()).Where(document => !FirewallChain.IsPart(document));
+    private IEnumerable<ConfigDocument> ListOtherDocuments() =>
+        MachineConfigText.ReadShared(Text.Reveal()).Where(document => !FirewallChain.IsPart(document));
 
     /// <summary>Keeps the single addresses last and in order, so that a rule's text does not depend on the order of its edits.</summary>
     private static void EditSources(YamlMappingNode rule, List<string> added, HashSet<string> removed)
@@ -117,8 +119,6 @@ internal sealed class FirewallConfig
             .ToHashSet();
 
     private static string ReadSubnet(YamlMappingNode entry) => entry.Find("subnet").Text() ?? "";
-
-    private static IReadOnlyList<ConfigDocument> Parse(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
 
     private static FirewallConfig Write(IReadOnlyList<ConfigDocument> documents) =>
         s_read.GetValue(new Sensitive(MachineConfigText.Write(documents)), text => new(text, documents));

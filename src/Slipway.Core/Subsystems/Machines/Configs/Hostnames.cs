@@ -16,7 +16,7 @@ internal static class Hostnames
     /// <summary>Returns the config with a static hostname; null if it cannot be patched.</summary>
     public static Sensitive? Fix(string config, string hostname, ReleaseVersion talos)
     {
-        var read = new BaseConfig(talos, MachineConfigText.Parse("config", config, new List<Diagnostic>()));
+        var read = new BaseConfig(talos, MachineConfigText.ReadShared(config));
         var patches = NodePatches.Hostname(read, hostname).Select(patch => new PatchSource("hostname", ConfigWriter.Write(patch)));
         return ConfigPatcher.Apply("config", config, [.. patches], talos).Config;
     }

@@ -27,7 +27,7 @@ internal static class ImplicitSettings
     public static string DescribeLinks(NodeObservation seen, string live, string wanted)
     {
         var editor = new LinkEditor(live, seen);
-        var wantedDocuments = MachineConfigText.Parse("config", wanted, new List<Diagnostic>());
+        var wantedDocuments = MachineConfigText.ReadShared(wanted);
         foreach (var link in NodeNetworkReader.Read(wantedDocuments, address: "").Links)
         {
             if (link.Mtu is not { } mtu || mtu != FindMtu(seen, editor.Original, link.Name))

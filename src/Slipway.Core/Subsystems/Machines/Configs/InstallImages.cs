@@ -38,7 +38,7 @@ internal static class InstallImages
 
     private static string? Read(Sensitive config)
     {
-        var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(config.Reveal());
         var found = new BaseConfig(new ReleaseVersion(1, 14, 0), documents);
         return found.Text("UnattendedInstallConfig", "installer.image") ?? found.Text(ConfigDocument.LegacyKind, "machine.install.image");
     }

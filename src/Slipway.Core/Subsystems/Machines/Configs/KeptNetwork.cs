@@ -166,7 +166,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         link.Addresses.Select(own => $"{own}").Concat(link.UsesDhcp ? ["DHCP"] : []).Select(what => Clean($"{what} on {link.Name}"));
 
     private static NodeNetwork Read(Sensitive config, NodeSpec node) =>
-        NodeNetworkReader.Read(MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>()), node.Address);
+        NodeNetworkReader.Read(MachineConfigText.ReadShared(config.Reveal()), node.Address);
 
     private static string Clean(string text) => Excerpt.Clean(text, 200);
 }

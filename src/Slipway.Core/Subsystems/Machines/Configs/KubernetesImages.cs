@@ -17,8 +17,8 @@ internal static class KubernetesImages
             return [];
         }
 
-        var before = Read(Parse(live));
-        var after = Read(Parse(wanted));
+        var before = Read(live);
+        var after = Read(wanted);
         return
         [
             .. KubernetesStep
@@ -32,7 +32,7 @@ internal static class KubernetesImages
     /// <summary>Lists the components for which the config sets an image.</summary>
     public static IEnumerable<(KubernetesPart Part, string Image)> List(string config)
     {
-        var read = Read(Parse(config));
+        var read = Read(config);
         return from step in KubernetesStep.All
             from part in step.Parts
             let image = part.ImageIn(read)
@@ -41,7 +41,7 @@ internal static class KubernetesImages
     }
 
     /// <summary>Returns the component's image; null if the config uses Talos' default.</summary>
-    public static string? FindImage(string config, KubernetesPart part) => part.ImageIn(Read(Parse(config)));
+    public static string? FindImage(string config, KubernetesPart part) => part.ImageIn(Read(config));
 
     public static ReleaseVersion? FindVersion(string config, KubernetesPart part) => Images.VersionOf(FindImage(config, part));
 
@@ -53,7 +53,7 @@ internal static class KubernetesImages
             return live;
         }
 
-        var documents = Parse(live);
+        var documents = MachineConfigText.ReadCopy(live);
         foreach (var change in changes)
         {
             var section = change.Part.FindSection(documents) ?? AddSection(change.Part, documents);
@@ -81,9 +81,7 @@ internal static class KubernetesImages
     }
 
     /// <remarks>The Talos version is arbitrary, because only version-dependent rules use it and none runs here.</remarks>
-    private static BaseConfig Read(IReadOnlyList<ConfigDocument> documents) => new(new ReleaseVersion(1, 14, 0), documents);
-
-    public static IReadOnlyList<ConfigDocument> Parse(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
+    private static BaseConfig Read(string config) => new(new ReleaseVersion(1, 14, 0), MachineConfigText.ReadShared(config));
 }
 
 /// <param name="Before">Null if the config used Talos' default image.</param>

@@ -19,7 +19,7 @@ internal sealed class LinkEditor
     public LinkEditor(string config, NodeObservation seen)
     {
         _seen = seen;
-        _documents = [.. MachineConfigText.Parse("config", config, new List<Diagnostic>())];
+        _documents = [.. MachineConfigText.ReadCopy(config)];
         _legacy = _documents.Find(document => document.IsLegacy)?.Root ?? [];
         Original = NodeNetworkReader.Read(_documents, address: "");
         _defaultNics = Original.Settings.HasDefaultDhcp

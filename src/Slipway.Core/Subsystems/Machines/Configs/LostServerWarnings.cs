@@ -74,6 +74,5 @@ internal static class LostServerWarnings
         return $"the {ServerSettings.Describe(servers.Kind)} servers of its {source} ({string.Join(", ", servers.Addresses)})";
     }
 
-    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) =>
-        MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
+    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) => MachineConfigText.ReadShared(config.Reveal());
 }

@@ -26,7 +26,8 @@ public static class NetworkFirst
 
         // Ignore validation errors that the live config has too, because the node has already accepted that config.
         var accepted = Errors(live, talos).ToHashSet(StringComparer.Ordinal);
-        return Accept(Blend(Documents(live), Documents(wanted))) ?? Accept(WithoutReboots(live, wanted, talos));
+        return Accept(Blend(MachineConfigText.ReadCopy(live), MachineConfigText.ReadCopy(wanted)))
+            ?? Accept(WithoutReboots(live, wanted, talos));
 
         Sensitive? Accept(IEnumerable<ConfigDocument> documents)
         {
@@ -48,7 +49,7 @@ public static class NetworkFirst
     /// </summary>
     private static string WithSubnets(string config, NodeNetwork live, NetworkSettings wanted)
     {
-        var documents = Documents(config);
+        var documents = MachineConfigText.ReadCopy(config);
         var first = ReadNetwork(config);
         if (documents.FirstOrDefault(document => document.IsLegacy)?.Root is not { } legacy)
         {
@@ -89,7 +90,7 @@ public static class NetworkFirst
         return child;
     }
 
-    private static NodeNetwork ReadNetwork(string config) => NodeNetworkReader.Read(Documents(config), address: "");
+    private static NodeNetwork ReadNetwork(string config) => NodeNetworkReader.Read(MachineConfigText.ReadShared(config), address: "");
 
     private static IEnumerable<ConfigDocument> WithoutReboots(string live, string wanted, ReleaseVersion talos)
     {
@@ -98,9 +99,10 @@ public static class NetworkFirst
             .Where(change => ApplyCost.NeedsReboot(change, talos))
             .Select(change => change.Document)
             .ToHashSet(StringComparer.Ordinal);
-        return Documents(wanted)
+        return MachineConfigText
+            .ReadCopy(wanted)
             .Where(document => !later.Contains(document.Label))
-            .Concat(Documents(live).Where(document => later.Contains(document.Label)));
+            .Concat(MachineConfigText.ReadCopy(live).Where(document => later.Contains(document.Label)));
     }
 
     private static IEnumerable<ConfigDocument> Blend(IReadOnlyList<ConfigDocument> live, IReadOnlyList<ConfigDocument> wanted)
@@ -151,6 +153,4 @@ public static class NetworkFirst
             .Validate("config", config, talos)
             .Where(finding => finding.Severity == Severity.Error)
             .Select(finding => finding.Message);
-
-    private static IReadOnlyList<ConfigDocument> Documents(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
 }

@@ -14,7 +14,7 @@ public static class NodeIntentReader
     /// </summary>
     public static NodeIntent Read(string config)
     {
-        var documents = MachineConfigText.Parse("config", config, new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(config);
         var machine = documents.FirstOrDefault(document => document.IsLegacy)?.Root.Map("machine");
         var network = NodeNetworkReader.Read(documents, address: "");
         return new NodeIntent

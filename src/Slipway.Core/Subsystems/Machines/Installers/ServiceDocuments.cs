@@ -43,8 +43,7 @@ internal static class ServiceDocuments
         return added.Count == 0 ? null : new Sensitive(MachineConfigText.Write([.. present, .. added]));
     }
 
-    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) =>
-        MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
+    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) => MachineConfigText.ReadShared(config.Reveal());
 }
 
 /// <summary>An extension's service that does not start without a config document of the same name.</summary>

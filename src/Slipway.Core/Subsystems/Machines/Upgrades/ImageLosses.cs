@@ -199,7 +199,7 @@ internal static class ImageLosses
 
     private static bool UsesImageArguments(string config, ReleaseVersion talos)
     {
-        var documents = MachineConfigText.Parse("config", config, new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(config);
         return documents.Any(document => document.Kind == "UnattendedInstallConfig")
             || Scalars.IsTrue(new BaseConfig(talos, documents).Find(ConfigDocument.LegacyKind, UsesImage));
     }

@@ -203,6 +203,5 @@ public static partial class FilterSettings
     [GeneratedRegex(""",\s*"quarantine"\s*:\s*\{[^{}]*"packetsPerSecond"[^{}]*\}""")]
     private static partial Regex Quarantine();
 
-    private static List<ConfigDocument> Parse(Sensitive config) =>
-        [.. MachineConfigText.Parse("machine config", config.Reveal(), new List<Diagnostic>())];
+    private static List<ConfigDocument> Parse(Sensitive config) => [.. MachineConfigText.ReadCopy(config.Reveal())];
 }

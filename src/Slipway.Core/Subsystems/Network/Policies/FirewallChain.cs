@@ -14,8 +14,7 @@ internal sealed record FirewallChain(bool Blocks, IReadOnlyList<FirewallOpening>
 
     public static FirewallChain Read(ClusterSpec spec, Sensitive config)
     {
-        var findings = new List<Diagnostic>();
-        var context = new ValidationContext("config", MachineConfigText.Parse("config", config.Reveal(), findings), spec.Talos, findings);
+        var context = new ValidationContext("config", MachineConfigText.ReadShared(config.Reveal()), spec.Talos, []);
         return Read(context, readRule: null);
     }
 

@@ -42,7 +42,7 @@ internal sealed record ConfigCredentials
     public required IReadOnlyList<string> CertificateNames { get; init; }
 
     public static ConfigCredentials Read(Sensitive config, ReleaseVersion talos) =>
-        Read(new BaseConfig(talos, MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>())));
+        Read(new BaseConfig(talos, MachineConfigText.ReadShared(config.Reveal())));
 
     public static ConfigCredentials Read(BaseConfig config)
     {

@@ -42,7 +42,7 @@ internal sealed record RunningSettings
 
     public static RunningSettings Read(string text, ReleaseVersion talos)
     {
-        var documents = MachineConfigText.Parse("config", text, new List<Diagnostic>());
+        var documents = MachineConfigText.ReadShared(text);
         var config = new BaseConfig(talos, documents);
         return new RunningSettings
         {
