@@ -73,7 +73,7 @@ internal sealed record ValidatorSpec
             .. NodeArguments.SelectMany(node => node.Value.Texts.Prepend(node.Key)),
             .. Variables.Concat(SpecVariables).Select(variable => $"{variable.Key}={variable.Value}"),
             .. VariablesFrom,
-            .. KnownValidators ?? [],
+            .. KnownValidators is [] ? ["no known validators"] : KnownValidators ?? [],
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],
             .. Build is null ? (string[])[] : [$"build {Build.Name}"],
         ];

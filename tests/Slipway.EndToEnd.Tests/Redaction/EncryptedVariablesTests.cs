@@ -24,6 +24,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
                 nodeLabels: {team: "${label}"}
                 registries: {config: {r.example: {auth: {username: nodes, password: "${registry}"}}}}
         policies: {gossip: 8000-8030}
+        xdp: {mode: observe, stake: {rpc: "http://127.0.0.1:9/?api-key=${rpc}"}}
         validators:
           - name: main
             image: registry.example/agave:v4.5.0
@@ -52,10 +53,9 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
 
     private readonly SopsKey _sops = new();
 
-    private readonly Dictionary<string, string> _values = ((string[])["label", "registry", "helm", "argument", "environment"]).ToDictionary(
-        name => name,
-        name => $"LEAK{name}{Guid.NewGuid():N}"
-    );
+    private readonly Dictionary<string, string> _values = (
+        (string[])["label", "registry", "helm", "argument", "environment", "rpc"]
+    ).ToDictionary(name => name, name => $"LEAK{name}{Guid.NewGuid():N}");
 
     private Lab _lab = null!;
 

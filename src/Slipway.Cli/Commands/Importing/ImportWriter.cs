@@ -94,7 +94,7 @@ internal static class ImportWriter
 
     private static List<string> ListPossibleSecretFiles(ImportedSpec imported)
     {
-        var known = imported.PlainSources.SelectMany(PlainSecrets.ListWords).ToHashSet();
+        var known = imported.PlainSources.SelectMany(PlainSecrets.ListAlphanumericRuns).ToHashSet();
         return
         [
             .. from file in imported.Files

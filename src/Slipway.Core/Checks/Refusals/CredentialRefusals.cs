@@ -19,7 +19,7 @@ internal static class CredentialRefusals
         return from credential in desired.Credentials
             where IsNew(credential, places)
             select new ChangeRefusal(
-                [.. desired.Scope?.Intersect(desired.Configs.Keys) ?? []],
+                desired.SelectedNodes,
                 $"{credential.Key} is a new credential, and the spec has it in plain text",
                 "a reference to a variable, such as ${name}",
                 credential.Key,

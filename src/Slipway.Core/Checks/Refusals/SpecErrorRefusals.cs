@@ -19,7 +19,7 @@ internal static class SpecErrorRefusals
                 is FaultScope.Network
                     or FaultScope.Manifests
                     or FaultScope.Configs
-                ? [.. desired.Scope?.Intersect(desired.Configs.Keys) ?? []]
+                ? desired.SelectedNodes
                 : [],
             $"{(fault.Path.Length > 0 ? fault.Path : $"{fault.File}:{fault.Line}")}: {fault.Message}",
             fault.Expected ?? "a spec without this error",

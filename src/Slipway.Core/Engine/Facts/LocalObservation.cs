@@ -46,6 +46,9 @@ public sealed record LocalObservation
     /// <summary>The nodes that a run has wiped for a reinstall that has not finished.</summary>
     public IReadOnlySet<string> Wiped { get; init; } = new HashSet<string>();
 
+    /// <summary>The nodes that the current run has wiped. Unlike <see cref="Wiped"/>, this is not stored.</summary>
+    internal IReadOnlyList<string> WipedByThisRun { get; init; } = [];
+
     /// <summary>For each node that a removal has powered off, the ID of its last boot.</summary>
     internal IReadOnlyDictionary<string, string> PoweredOff { get; init; } = new Dictionary<string, string>();
 

@@ -22,6 +22,8 @@ internal sealed partial class LocalFacts(
 {
     public static LocalFacts For(RunContext run) => new(run.Folder, run.Journal, run.Wanted, run.Facts, run.Options, run.Ports.Time);
 
+    public void NoteWipe(string node) => latest.Local = latest.Local with { WipedByThisRun = [.. latest.Local.WipedByThisRun, node] };
+
     public void Observe()
     {
         var hasKubeconfig = File.Exists(folder.Kubeconfig);
@@ -29,6 +31,7 @@ internal sealed partial class LocalFacts(
         var outdated = hasTalosconfig ? OwnTalosconfig.Problem(folder.Talosconfig, desired.Talosconfig, time.GetUtcNow()) : null;
         var problem = hasKubeconfig ? KubeconfigFile.Problem(folder.Kubeconfig, desired.Kubernetes, time.GetUtcNow()) : null;
         var bootstrap = new BootstrapFile(folder).Read(out var bootstrapProblem);
+        var resets = new ResetFile(folder);
         latest.Local = new LocalObservation
         {
             HasSecrets = File.Exists(desired.SecretsPath),
@@ -42,8 +45,9 @@ internal sealed partial class LocalFacts(
             Restore = new RestoreFile(folder).Read(time.GetUtcNow()),
             Archives = InstallerArchives.Observe(desired.Spec, desired.ActiveNodes),
             Upgraded = new UpgradeFile(folder).Read(),
-            Wiped = new ResetFile(folder).FindUnfinished(time.GetUtcNow()),
-            PoweredOff = new ResetFile(folder).FindPoweredOff(),
+            Wiped = resets.FindUnfinished(time.GetUtcNow()),
+            WipedByThisRun = latest.Local.WipedByThisRun,
+            PoweredOff = resets.FindPoweredOff(),
             InProgress = JournalReader.FindTargetsInProgress(folder, journal.Folder, time.GetUtcNow(), options.UpgradeTimeout),
         };
     }

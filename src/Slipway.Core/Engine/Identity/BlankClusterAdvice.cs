@@ -48,9 +48,7 @@ internal static class BlankClusterAdvice
 
         // Include machines that are already confirmed: their fingerprints may have come from this run's command line, so the next command
         // needs them again.
-        var pinned = spec.Nodes.Where(node =>
-            IsBlank(node, observed) && (node.Role == NodeRole.ControlPlane || node.MaintenanceFingerprint is not null)
-        );
+        var pinned = spec.Nodes.Where(node => IsBlank(node, observed) && (spec.GetsKeys(node) || node.MaintenanceFingerprint is not null));
         return new(WithFingerprints, pinned.Aggregate(up, (command, node) => command.Trusting(node.Name)));
     }
 
@@ -97,9 +95,7 @@ internal static class BlankClusterAdvice
     private static bool HasRecordedCluster(ObservedState observed) => observed.Local.Bootstrap is { Confirmed: true };
 
     private static bool AreConfirmed(ClusterSpec spec, ObservedState observed) =>
-        spec
-            .Nodes.Where(node => IsBlank(node, observed))
-            .All(node => BlankMachineCheck.Find(node, observed.Nodes[node.Name], observed.Cluster, isBootstrapped: false) is null);
+        BlankMachineCheck.Find(spec, spec.Nodes.Where(node => IsBlank(node, observed)), observed, isBootstrapped: false).Count == 0;
 
     /// <summary>
     /// True if the nodes are all blank and the Kubernetes API is not ready. A ready API means that the cluster runs on machines that are

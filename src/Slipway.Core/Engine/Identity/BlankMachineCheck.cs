@@ -19,41 +19,25 @@ public static partial class BlankMachineCheck
         "A machine in maintenance mode creates a new key at each boot, every 12 hours, when its clock is set, and when its address or "
         + "hostname changes. The current fingerprint is in the last line 'server certificate issued' on its console";
 
-    /// <summary>
-    /// Returns the reason why an operator must confirm the machine's fingerprint first, or null if it may get its config.
-    /// </summary>
-    public static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, ClusterObservation cluster, bool isBootstrapped) =>
-        Find(node, seen, FindReasonToConfirm(node, cluster, isBootstrapped));
+    /// <summary>Lists the machines whose fingerprint an operator must confirm before they get their config.</summary>
+    public static IReadOnlyList<UnprovenMachine> Find(ClusterSpec spec, IEnumerable<NodeSpec> nodes, ObservedState observed) =>
+        Find(spec, nodes, observed, isBootstrapped: EtcdBootstrap.HasHappened(spec, observed) == true);
 
-    private static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, string? reason)
-    {
-        if (seen.Fingerprint is not { } found || seen.Mode == NodeMode.Configured || found == node.MaintenanceFingerprint)
-        {
-            return null;
-        }
-
-        return reason is null ? null : new UnprovenMachine(node, found, reason) { Address = seen.Machine.Lease ?? node.Address };
-    }
-
-    public static IReadOnlyList<UnprovenMachine> Find(ClusterSpec spec, IEnumerable<NodeSpec> nodes, ObservedState observed)
-    {
-        var isBootstrapped = EtcdBootstrap.HasHappened(spec, observed) == true;
-        return
+    /// <param name="isBootstrapped">False if the machines are to form a new cluster.</param>
+    internal static IReadOnlyList<UnprovenMachine> Find(
+        ClusterSpec spec,
+        IEnumerable<NodeSpec> nodes,
+        ObservedState observed,
+        bool isBootstrapped
+    ) =>
         [
-            .. nodes
-                .Select(node => observed.Nodes.TryGetValue(node.Name, out var seen) ? Find(node, seen, FindReason(node)) : null)
-                .OfType<UnprovenMachine>(),
+            .. from node in nodes
+            let seen = observed.Nodes.GetValueOrDefault(node.Name)
+            where seen is { Fingerprint: not null, Mode: not NodeMode.Configured } && seen.Fingerprint != node.MaintenanceFingerprint
+            let reason = FindReasonToConfirm(spec, node, observed, isBootstrapped)
+            where reason is not null
+            select new UnprovenMachine(node, seen.Fingerprint!, reason) { Address = seen.Machine.Lease ?? node.Address },
         ];
-
-        string? FindReason(NodeSpec node)
-        {
-            // A worker that Slipway has just wiped needs no confirmation, even if its Node was kept.
-            var isJustWiped = observed.Local.Wiped.Contains(node.Name);
-            const string OfValidator = "the spec has no fingerprint for it (required for a node that gets a validator's staked key)";
-            return FindReasonToConfirm(node, observed.Cluster, isBootstrapped && !isJustWiped)
-                ?? (spec.GetsKeys(node) && !isJustWiped ? OfValidator : null);
-        }
-    }
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         Find(desired.Spec, desired.ActiveNodes, observed).Select(Warn);
@@ -63,7 +47,7 @@ public static partial class BlankMachineCheck
     /// <summary>Hides fingerprints in the daemon's messages. An approval proves nothing if its fingerprint was copied from them.</summary>
     public static string HideFingerprints(string text) => Fingerprint().Replace(text, "(hidden)");
 
-    private static string? FindReasonToConfirm(NodeSpec node, ClusterObservation cluster, bool isBootstrapped)
+    private static string? FindReasonToConfirm(ClusterSpec spec, NodeSpec node, ObservedState observed, bool isBootstrapped)
     {
         if (node.MaintenanceFingerprint is { } pinned)
         {
@@ -75,17 +59,23 @@ public static partial class BlankMachineCheck
             return "the spec has no fingerprint for it (required for control planes, because their config contains all CA keys)";
         }
 
-        if (!isBootstrapped)
+        if (spec.GetsKeys(node) && !observed.Local.WipedByThisRun.Contains(node.Name))
+        {
+            return "the spec has no fingerprint for it (required for a node that gets a validator's staked key)";
+        }
+
+        // A worker that Slipway has wiped needs no confirmation, even if its Node was kept.
+        if (!isBootstrapped || observed.Local.Wiped.Contains(node.Name))
         {
             return null;
         }
 
-        if (cluster.Nodes is null)
+        if (observed.Cluster.Nodes is null)
         {
             return "the Kubernetes API does not respond, so it is unknown whether this machine was a node of the cluster before";
         }
 
-        return cluster.NodeFor(node) is null
+        return observed.Cluster.NodeFor(node) is null
             ? null
             : "it was a node of this cluster before: either it was wiped, or another machine has its address";
     }

@@ -23,6 +23,12 @@ public sealed class OptionalJournal : IJournal, IDisposable
 
     public string Folder { get; }
 
+    /// <inheritdoc cref="FileJournal.Mask"/>
+    internal Func<string, string> Mask
+    {
+        init => _journal?.Mask = value;
+    }
+
     /// <summary>The first error that occurred while writing the journal; null if the journal is complete.</summary>
     public string? Problem { get; private set; }
 

@@ -122,7 +122,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     internal async Task<T> RunUnlockedAsync<T>(Proposal proposal, Func<RunContext, Task<T>> change, CancellationToken cancellationToken)
     {
         await ApproveAsync(proposal, cancellationToken);
-        using var journal = new OptionalJournal(Folder, Ports.Time);
+        using var journal = new OptionalJournal(Folder, Ports.Time) { Mask = Mask };
         journal.Keep(JournalReader.UnlockedMark, "");
         var run = CreateContext(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
         // The daemon is notified concurrently, so that the change is not delayed.

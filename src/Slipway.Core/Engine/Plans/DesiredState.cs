@@ -126,6 +126,9 @@ public sealed record DesiredState
 
     public bool Concerns(string target) => Scope?.Contains(target) != false && Deferral?.Nodes.Contains(target) != true;
 
+    /// <summary>The nodes to which the run is limited; empty for a run on the whole cluster.</summary>
+    internal IReadOnlyList<string> SelectedNodes => [.. Scope?.Intersect(Configs.Keys) ?? []];
+
     /// <summary>True when the phase may change the target.</summary>
     internal bool Allows(string phase, string target) => Scope?.Contains(target) != false && Deferral?.Holds(phase, target) != true;
 

@@ -59,13 +59,13 @@ internal static partial class PlainSecrets
     /// </summary>
     public static bool MayBeIn(string patch) => Redact(patch) is not { } shown || shown.Contains(Sensitive.Mask, StringComparison.Ordinal);
 
-    /// <summary>True if a patch may contain a secret that is not made of the given words.</summary>
-    /// <param name="known">The <see cref="ListWords">words</see> of the files that the user keeps in plain text.</param>
+    /// <summary>True if a patch may contain a secret that is not made of the given runs of letters and digits.</summary>
+    /// <param name="known">The <see cref="ListAlphanumericRuns">runs</see> of the files that the user keeps in plain text.</param>
     public static bool MayAddSecret(string patch, IReadOnlySet<string> known) =>
-        MayBeIn(patch) && !ListWords(patch).Except(ListWords(Redact(patch) ?? "")).All(known.Contains);
+        MayBeIn(patch) && !ListAlphanumericRuns(patch).Except(ListAlphanumericRuns(Redact(patch) ?? "")).All(known.Contains);
 
     /// <summary>Lists a text's runs of letters and digits, which stay the same however a file quotes or indents the text.</summary>
-    public static IEnumerable<string> ListWords(string text) => Word().Matches(text).Select(word => word.Value);
+    public static IEnumerable<string> ListAlphanumericRuns(string text) => AlphanumericRun().Matches(text).Select(run => run.Value);
 
     /// <returns>Null if the patch cannot be parsed, or has a secret that is recognizable even outside a value.</returns>
     private static string? Redact(string patch)
@@ -186,7 +186,7 @@ internal static partial class PlainSecrets
     private static partial Regex PatchStart();
 
     [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.CultureInvariant)]
-    private static partial Regex Word();
+    private static partial Regex AlphanumericRun();
 
     [GeneratedRegex(@"^ *#(?!ENC\[).*", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex Comment();

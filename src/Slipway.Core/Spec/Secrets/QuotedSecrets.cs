@@ -25,7 +25,7 @@ public sealed partial class QuotedSecrets
     public static QuotedSecrets InConfig(Sensitive config) =>
         new(() =>
             MachineConfigText
-                .Parse("config", config.Reveal(), new List<Diagnostic>())
+                .ReadShared(config.Reveal())
                 .Select(document => ((YamlNode)document.Root, FieldRedactionRule.Document(document.Kind)))
         );
 

@@ -7,7 +7,7 @@ namespace Slipway.Core.Secrets;
 internal sealed record SpecCredential(string Key, Sensitive Value)
 {
     /// <summary>True if a config or a Kubernetes object has the credential, in any quoting.</summary>
-    public bool IsIn(string text) => PlainSecrets.ListWords(Value.Reveal()).All(text.Contains);
+    public bool IsIn(string text) => PlainSecrets.ListAlphanumericRuns(Value.Reveal()).All(text.Contains);
 }
 
 /// <summary>Finds the recognizable credentials in cluster.yaml, which is committed and cannot be encrypted.</summary>
@@ -46,10 +46,10 @@ internal static partial class SpecCredentials
 
     private static IEnumerable<SpecCredential> FindInValidator(ValidatorSpec validator)
     {
-        var written = validator.NodeArguments.Values.Prepend(validator.Arguments).ToList();
+        var written = ListArguments(validator).ToList();
         var words =
             from word in written.SelectMany(arguments => arguments.Words)
-            where word.Parts.All(part => part.Variable is null) && (PlainSecrets.IsSecretText(word.Text) || Keypair().IsMatch(word.Text))
+            where word.Parts.All(part => part.Variable is null) && IsSecretSetting(word.Text)
             select new SpecCredential($"an argument of the validator {validator.Name}", new(word.Text));
         var environment =
             from variable in validator.Variables.Concat(written.SelectMany(arguments => arguments.Exports))
@@ -69,9 +69,31 @@ internal static partial class SpecCredentials
         var texts = spec.AllPatches.DistinctBy(patch => patch.Path ?? patch.Inline).Select(readPatch).Append(spec.Cilium.ValuesOverride);
         var secretNames = texts.OfType<string>().SelectMany(PlainSecrets.ListSecretVariables).ToHashSet();
         return from variable in variables
-            where secretNames.Contains(variable.Key) || PlainSecrets.IsSecretText($"{variable.Key}={variable.Value.Text}")
+            where secretNames.Contains(variable.Key) || IsCredential(spec, variable.Key, variable.Value.Text)
             select new SpecCredential($"variables.{variable.Key}", new(variable.Value.Text));
     }
+
+    /// <summary>True if a variable is a credential by its name, or makes one of the RPC's URL or of a validator's setting.</summary>
+    private static bool IsCredential(ClusterSpec spec, string name, string value)
+    {
+        var settings = spec.Validators.SelectMany(validator =>
+            ListArguments(validator)
+                .SelectMany(arguments => arguments.Words)
+                .Select(word => string.Concat(word.Parts.Select(part => part.Variable is { } used ? $"${{{used}}}" : part.Text)))
+                .Concat(validator.Variables.Select(variable => $"{variable.Key}={variable.Value}"))
+        );
+        return PlainSecrets.IsSecretText($"{name}={value}")
+            || Completes(spec.Xdp.Stake?.UnfilledRpc ?? "", HasApiKey)
+            || settings.Any(text => Completes(text, IsSecretSetting));
+
+        bool Completes(string text, Func<string, bool> isSecret) =>
+            !isSecret(text) && isSecret(VariableReference.Fill(text, used => used == name ? value : null));
+    }
+
+    private static IEnumerable<WrittenArguments> ListArguments(ValidatorSpec validator) =>
+        validator.NodeArguments.Values.Prepend(validator.Arguments);
+
+    private static bool IsSecretSetting(string text) => PlainSecrets.IsSecretText(text) || Keypair().IsMatch(text);
 
     /// <summary>Matches a Solana keypair in base58, as wallets export it.</summary>
     [GeneratedRegex(@"(^|=)[1-9A-HJ-NP-Za-km-z]{86,88}$", RegexOptions.CultureInvariant)]

@@ -171,18 +171,19 @@ public sealed class MachineIdentityTests
     [Fact]
     public void The_pinned_fingerprint_of_a_worker_is_enforced_even_on_day_0()
     {
-        var seen = s_blank with { Fingerprint = "new" };
+        var nodes = new Dictionary<string, NodeObservation> { ["w1"] = s_blank with { Fingerprint = "new" } };
 
-        var unproven = BlankMachineCheck.Find(s_w1, seen, ClusterObservation.Nothing, isBootstrapped: false);
+        var unproven = BlankMachineCheck.Find(s_spec, [s_w1], new(nodes, ClusterObservation.Nothing, new()), isBootstrapped: false);
 
-        Assert.StartsWith("its fingerprint differs", unproven?.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("its fingerprint differs", Assert.Single(unproven).Reason, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("Vote111111111111111111111111111111111111111", false, true)]
-    [InlineData("Vote111111111111111111111111111111111111111", true, false)]
-    [InlineData(null, false, false)]
-    public void A_node_that_gets_a_staked_key_needs_a_fingerprint(string? voteAccount, bool isJustWiped, bool isNeeded)
+    [InlineData("Vote111111111111111111111111111111111111111", null, true)]
+    [InlineData("Vote111111111111111111111111111111111111111", "an earlier run", true)]
+    [InlineData("Vote111111111111111111111111111111111111111", "this run", false)]
+    [InlineData(null, null, false)]
+    public void A_node_that_gets_a_staked_key_needs_a_fingerprint(string? voteAccount, string? wipedBy, bool isNeeded)
     {
         var node = s_w1 with { MaintenanceFingerprint = null };
         var spec = s_spec with
@@ -199,7 +200,11 @@ public sealed class MachineIdentityTests
             ],
         };
         var nodes = new Dictionary<string, NodeObservation> { ["w1"] = s_blank with { Fingerprint = "new" } };
-        var local = new LocalObservation { Wiped = isJustWiped ? new HashSet<string> { "w1" } : [] };
+        var local = new LocalObservation
+        {
+            Wiped = wipedBy is null ? [] : new HashSet<string> { "w1" },
+            WipedByThisRun = wipedBy == "this run" ? ["w1"] : [],
+        };
 
         var unproven = BlankMachineCheck.Find(spec, [node], new ObservedState(nodes, ClusterObservation.Nothing, local));
 

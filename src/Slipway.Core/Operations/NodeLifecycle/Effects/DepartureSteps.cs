@@ -396,6 +396,7 @@ internal sealed class DepartureSteps(
             cancellationToken
         );
         ThrowIfNotWiped(await WipeRecovery.ExplainUnreachableAsync(_node, restart));
+        local.NoteWipe(_node.Name);
     }
 
     private async Task WipeAndPowerOffAsync(CancellationToken cancellationToken)

@@ -118,6 +118,7 @@ internal static class ValidatorSettings
                 .Any(option => option.Name == name && ValidatorSecrets.IsInOption(option, variables)),
             _ => false,
         };
-        return isSecret ? Sensitive.Mask : Excerpt.Clean(value, 300);
+        // The output masks a secret variable only if it is whole, so the value is not shortened.
+        return isSecret ? Sensitive.Mask : Excerpt.Clean(value, value.Length);
     }
 }

@@ -119,21 +119,21 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
     /// <summary>Fills the shared variables into YAML text.</summary>
     /// <param name="scope">The change that a reference without a value stops.</param>
     public PatchSource FillShared(PatchSource yaml, string scope, ICollection<Diagnostic> findings) =>
-        CheckAndFill(yaml, shared, "the whole cluster", scope, findings);
+        CheckAndFill(yaml, shared, node: null, scope, findings);
 
     /// <summary>Fills the shared variables into the value of a key.</summary>
     /// <param name="place">An error at that key.</param>
     public string FillShared(string text, Diagnostic place, ICollection<Diagnostic> findings)
     {
         var unset = VariableReference.List(text).Where(reference => !shared.ContainsKey(reference.Name));
-        AddNew(findings, unset.Select(reference => CheckUnset(reference, text, "the whole cluster", place)));
+        AddNew(findings, unset.Select(reference => CheckUnset(reference, text, node: null, place)));
         return VariableReference.Fill(text, name => shared.GetValueOrDefault(name)?.Text);
     }
 
     private PatchSource CheckAndFill(
         PatchSource yaml,
         IReadOnlyDictionary<string, Variable> variables,
-        string owner,
+        string? node,
         string scope,
         ICollection<Diagnostic> findings
     )
@@ -157,15 +157,15 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
             {
                 Stops = scope,
             }
-            select CheckUnset(use.Reference, use.Scalar.Value!, owner, place);
+            select CheckUnset(use.Reference, use.Scalar.Value!, node, place);
         AddNew(findings, [.. unset, .. tooLarge]);
         return filled;
     }
 
     /// <param name="value">The value that contains the reference.</param>
-    /// <param name="owner">The node or the cluster, for which the variable has no value.</param>
+    /// <param name="node">The node for which the variable has no value; null for a key that applies to the whole cluster.</param>
     /// <returns>Null if the reference is probably meant for another program, such as a shell.</returns>
-    private Diagnostic? CheckUnset(VariableReference reference, string value, string owner, Diagnostic place)
+    private Diagnostic? CheckUnset(VariableReference reference, string value, string? node, Diagnostic place)
     {
         if (!HasAllFiles)
         {
@@ -174,12 +174,19 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
 
         if (known.Contains(reference.Name))
         {
-            return place with
-            {
-                Message = $"the variable {reference.Name} has no value for {owner}",
-                Hint = "give it a default under the spec's own 'variables', or set it for each node",
-                Stops = null,
-            };
+            return node is null
+                ? place with
+                {
+                    Message = $"only single nodes define the variable {reference.Name}, but this key applies to the whole cluster",
+                    Hint = "define it under the spec's own 'variables', or in one of its 'variableFiles'",
+                    SentText = new($"{reference}"),
+                }
+                : place with
+                {
+                    Message = $"the variable {reference.Name} has no value for {node}",
+                    Hint = "give it a default under the spec's own 'variables', or set it for each node",
+                    Stops = null,
+                };
         }
 
         var similar = DidYouMean.Suggest(reference.Name, known) is { } name ? $"did you mean '{name}'?" : null;

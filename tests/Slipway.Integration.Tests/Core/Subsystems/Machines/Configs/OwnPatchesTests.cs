@@ -76,6 +76,17 @@ public sealed class OwnPatchesTests : IDisposable
         Assert.Contains("did you mean 'rack'?", said, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_variable_of_single_nodes_in_the_values_of_cilium_does_not_stop_the_configs()
+    {
+        WriteSpec("", "machine: {env: {PLACE: here}}", ofWorker: "{rack: '7'}");
+        var spec = File.ReadAllText(_folder["cluster.yaml"]);
+        File.WriteAllText(_folder["cluster.yaml"], spec.Replace("v1.20.6", "v1.20.6, values: {podLabels: {rack: '${rack}'} } "));
+
+        Assert.Contains("only single nodes define the variable rack", await RunAsync(ExitCodes.BadInput, "validate"));
+        Assert.Contains("PLACE: here", await RenderAsync(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("", "${token}", "${token} is not a variable")]
     [InlineData("variables: {zone: fra}", "ntp.${region}.example", "${region} is not a variable")]

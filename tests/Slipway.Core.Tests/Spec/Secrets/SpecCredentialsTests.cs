@@ -1,0 +1,45 @@
+using Slipway.Core.Secrets;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Tests.Spec.Secrets;
+
+public sealed class SpecCredentialsTests
+{
+    private const string NoRpc = "{mode: observe}";
+    private const string NoSetting = "arguments: []";
+
+    [Theory]
+    [InlineData("{stake: {rpc: 'https://rpc.example/?api-key=VALUE'}}", NoSetting, "xdp.stake.rpc")]
+    [InlineData("{stake: {rpc: 'https://rpc.example/${word}'}}", NoSetting, "variables.word")]
+    [InlineData("{stake: {rpc: 'https://rpc.example/?api-key=${inFile}'}}", NoSetting, null)]
+    [InlineData(NoRpc, "arguments: ['--relayer-url=https://me:VALUE@relayer.example']", "an argument of the validator main")]
+    [InlineData(NoRpc, "arguments: ['--relayer-url=https://me:${word}@relayer.example']", "variables.word")]
+    [InlineData(NoRpc, "arguments: ['--relayer-url=https://me:${inFile}@relayer.example']", null)]
+    [InlineData(NoRpc, "variables: {API_TOKEN: VALUE}", "the variable API_TOKEN of the validator main")]
+    [InlineData(NoRpc, "variables: {API_TOKEN: '${word}'}", "variables.word")]
+    [InlineData(NoRpc, "variables: {ZONE: '${word}'}", null)]
+    public void A_credential_is_found_where_the_spec_has_its_value(string xdp, string setting, string? key)
+    {
+        var text = $$"""
+            name: lab
+            endpoint: https://192.0.2.11:6443
+            talos: {version: v1.13.9}
+            kubernetes: {version: v1.34.3}
+            cilium: {version: v1.20.6}
+            variables: {word: VALUE}
+            variableFiles: [variables.yaml]
+            xdp: {{xdp}}
+            policies: {gossip: 8000-8030}
+            nodes:
+              - {name: cp1, address: 192.0.2.11, role: controlplane, install: {disk: /dev/sda} }
+              - {name: w1, address: 192.0.2.21, role: worker, install: {disk: /dev/sda}, profile: agave, disks: {ledger: {serial: A} } }
+            validators: [{name: main, image: "registry.example/agave:v4.5.0", cluster: testnet, nodes: [w1], {{setting}} }]
+            """;
+        var read = SpecReader.Read("cluster.yaml", text.Replace("VALUE", $"k1{Guid.NewGuid():N}", StringComparison.Ordinal));
+        Assert.True(read.Spec is not null, string.Join('\n', read.Findings));
+
+        var found = SpecCredentials.Find(read.Spec, _ => null);
+
+        Assert.Equal(key, found.SingleOrDefault()?.Key);
+    }
+}
