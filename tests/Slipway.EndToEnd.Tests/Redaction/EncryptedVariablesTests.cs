@@ -25,6 +25,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
                 registries: {config: {r.example: {auth: {username: nodes, password: "${registry}"}}}}
         policies: {gossip: 8000-8030}
         xdp: {mode: observe, stake: {rpc: "http://127.0.0.1:9/?api-key=${rpc}"}}
+        profiles: {agave: {installer: "registry.example/installer-slipway-xdp:v1.13.9"}}
         validators:
           - name: main
             image: registry.example/agave:v4.5.0
@@ -47,7 +48,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         "validator status",
         "rollback --dry-run",
         "monitoring",
-        "export",
+        "export -f without-filter.yaml",
         "support",
     ];
 
@@ -90,6 +91,8 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         await new UpgradeLab(_lab).KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
         await _lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
         await RunAsync("validator logs main", ExitCodes.Ok);
+        Assert.Contains("would hold a secret", await RunAsync("export", ExitCodes.BadInput));
+        await ShellAsync("sed '/^xdp:/d' cluster.yaml >without-filter.yaml");
         foreach (var command in s_commands)
         {
             await RunAsync(command);
