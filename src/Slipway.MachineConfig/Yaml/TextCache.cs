@@ -12,11 +12,11 @@ internal sealed class TextCache<T>
 
     private const int MaxTextLength = 32 * 1024;
 
-    private readonly ConditionalWeakTable<string, T> _entries = [];
+    private readonly ConditionalWeakTable<string, object> _entries = [];
 
     private int _added;
 
-    public T? Find(string text) => _entries.TryGetValue(text, out var value) ? value : null;
+    public T? Find(string text) => _entries.TryGetValue(text, out var value) ? (T)value : null;
 
     public void Add(string text, T value)
     {
