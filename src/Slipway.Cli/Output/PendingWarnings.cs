@@ -91,7 +91,8 @@ internal sealed class PendingWarnings(CliOutput output)
         // Print only the locations of these findings, because the error describes them but does not say where they are.
         foreach (var finding in mentioned)
         {
-            output.Message($"{finding.File}:{finding.Line}:{finding.Column}: {finding.Path}: see the error below");
+            var key = finding.Path.Length > 0 ? $"{finding.Path}: " : "";
+            output.Message($"{finding.File}:{finding.Line}:{finding.Column}: {key}see the error below");
         }
 
         // Drop only the deferred warnings that this error repeats, because the run may have failed for another reason than the expected

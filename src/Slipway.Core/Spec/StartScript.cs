@@ -364,7 +364,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             select new ScriptProblem(
                 variable.Value.Place,
                 $"{variable.Key} uses a variable that the script does not set",
-                $"remove the line, and set {variable.Key} under variables or in a Secret that variablesFrom lists"
+                $"remove the line, and set {variable.Key} under the validator's own 'variables', where it may refer to a variable of the "
+                    + "spec, or in a Secret that variablesFrom lists"
             )
         );
         return exports.ToDictionary(variable => variable.Key, variable => variable.Value.Text);

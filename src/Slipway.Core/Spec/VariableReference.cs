@@ -39,6 +39,6 @@ internal sealed partial record VariableReference(string Name)
 
     private static bool IsEscaped(Match reference) => reference.Value[1] == '$';
 
-    [GeneratedRegex(@"\$?\$\{(?<name>[A-Za-z_][^${}\n]*)\}", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\$?\$\{(?<name> *[A-Za-z_][^${}\n]*)\}", RegexOptions.CultureInvariant)]
     private static partial Regex Pattern();
 }

@@ -46,7 +46,6 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         "cilium diff",
         "validator arguments",
         "validator status",
-        "rollback --dry-run",
         "monitoring",
         "export -f without-filter.yaml",
         "support",
@@ -55,7 +54,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
     private readonly SopsKey _sops = new();
 
     private readonly Dictionary<string, string> _values = (
-        (string[])["label", "registry", "helm", "argument", "environment", "rpc"]
+        (string[])["label", "registry", "helm", "argument", "environment", "rpc", "site"]
     ).ToDictionary(name => name, name => $"LEAK{name}{Guid.NewGuid():N}");
 
     private Lab _lab = null!;
@@ -87,22 +86,28 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
 
         await _lab.ChangeSpecAsync(spec => spec.Replace(_values["helm"], "\"${helm}\""), Cancel);
         await RunAsync("up --yes -v --progress plain", ExitCodes.Ok);
+        await _lab.ChangeSpecAsync(spec => spec.Replace("{azure:", "{podAnnotations: {site: \"${site}\"}, azure:"), Cancel);
+        await RunAsync("up --yes", ExitCodes.Ok);
+        Assert.Contains("Cilium", await RunAsync("rollback --list", ExitCodes.Ok));
+        Assert.Contains("podAnnotations", await RunAsync("rollback --dry-run", ExitCodes.Ok));
         var key = $"--from-literal=identity.json=[{string.Join(',', RandomNumberGenerator.GetBytes(64))}]";
         await new UpgradeLab(_lab).KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
         await _lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
         await RunAsync("validator logs main", ExitCodes.Ok);
-        Assert.Contains("would hold a secret", await RunAsync("export", ExitCodes.BadInput));
+        Assert.Contains("xdp.stake.rpc", await RunAsync("export", ExitCodes.BadInput));
         await ShellAsync("sed '/^xdp:/d' cluster.yaml >without-filter.yaml");
         foreach (var command in s_commands)
         {
             await RunAsync(command);
         }
 
+        // Halfway through a rotation, only the cluster has the previous value.
+        await WriteVariablesAsync(new Dictionary<string, string>(_values) { ["site"] = "LEAKrotated" });
+        await RunAsync("support --to rotating.tar.gz", ExitCodes.Ok);
+        await WriteVariablesAsync(_values);
+
         await AssertStatusPageAsync();
-        Assert.Equal(
-            "",
-            await ShellAsync("git add . && { git grep --cached -l LEAK || true; grep -rl LEAK --exclude-dir=former .slipway || true; }")
-        );
+        Assert.Equal("", await ShellAsync("git add . && { git grep --cached -l LEAK || true; grep -rl LEAK .slipway || true; }"));
         Assert.Equal(
             "",
             await ShellAsync("for bundle in *.tar.gz; do tar -xOzf \"$bundle\" >.git/bundle; grep LEAK .git/bundle || true; done")

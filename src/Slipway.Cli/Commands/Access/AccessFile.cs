@@ -59,7 +59,7 @@ internal sealed class AccessFile
         }
 
         context.Output.Write("AccessFile", new WrittenFile(path), $"{path}: {_name}, mode 0600");
-        GitWarning.Print(context, path);
+
         return ExitCodes.Ok;
     }
 

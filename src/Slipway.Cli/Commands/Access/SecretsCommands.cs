@@ -80,7 +80,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";
         context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), $"{path}: secrets of {whose}, mode 0600");
         context.Output.Hint("back up this file, and keep it secret: it holds all keys of the cluster");
-        GitWarning.Print(context, path);
+
         if (wanted is not null && wanted != path)
         {
             context.Output.Warn($"the spec does not use this file: its 'secrets' is {wanted}");

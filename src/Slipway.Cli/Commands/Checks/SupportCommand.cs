@@ -6,6 +6,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Support;
 using Slipway.Core.Support.Effects;
@@ -64,7 +65,8 @@ internal sealed class SupportCommand : SlipwayCommand
         var now = session.Time.GetUtcNow();
         var name = string.Create(CultureInfo.InvariantCulture, $"slipway-support-{session.Spec.Name}-{now:yyyyMMdd'T'HHmmss'Z'}");
         var path = context.FullPath(context.Get(_file) ?? $"{name}.tar.gz");
-        Redact(items, context.Output.Redactor, FindSecrets(session, specText));
+        var unknown = await FindUnknownValuesAsync(cluster, session.Desired, cancellationToken);
+        Redact(items, context.Output.Redactor, FindSecrets(session, specText).Concat(unknown));
         var size = SupportBundle.Write(path, name, items, now);
         if (GitIgnore.IsMissing(path))
         {
@@ -112,6 +114,32 @@ internal sealed class SupportCommand : SlipwayCommand
             .Desired.Configs.Values.Select(config => config.Reveal())
             .SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)))
             .Concat(new SpecSecrets(spec).Hidden);
+
+    /// <summary>
+    /// Finds the possible secrets among Cilium's installed values that the spec does not have, such as the previous value of an encrypted
+    /// variable.
+    /// </summary>
+    private static async Task<IEnumerable<Sensitive>> FindUnknownValuesAsync(
+        ICluster cluster,
+        DesiredState desired,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var release = await cluster.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
+            var installed = ValuesYaml.Write(release?.Values ?? []);
+            var wanted = desired.CiliumValues.ToJsonString();
+            return OperatorFiles
+                .FindHidden(installed, ConfigRedactor.RedactOther(installed))
+                .Where(value => !wanted.Contains(value.Reveal(), StringComparison.Ordinal));
+        }
+        catch (SlipwayException)
+        {
+            // The bundle is needed most when Kubernetes does not respond, and then has none of its objects.
+            return [];
+        }
+    }
 
     private static IEnumerable<SupportItem> ReadJournals(StateFolder folder)
     {

@@ -6,6 +6,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Core.Files;
 using Slipway.Core.Identity;
+using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -63,6 +64,8 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
         if (reveal)
         {
             AccessFile.RequireSecrets(session);
+            // These configs can be applied to a node.
+            SpecFolder.ThrowIfErrors([.. session.Desired.Faults.Where(fault => fault.Stops == FaultScope.Configs)]);
         }
 
         var configs = _nodes.Select(context, session.Spec).Select(node => Render(session, node, reveal)).ToList();
@@ -99,10 +102,6 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             var path = Path.Combine(folder, $"{config.Node}.yaml");
             Action<string, Sensitive> write = reveal ? SecretFiles.Replace : (to, text) => PrivateFiles.Write(to, text.Reveal());
             write(path, new Sensitive(config.Config!));
-            if (reveal)
-            {
-                GitWarning.Print(context, path);
-            }
 
             written.Add(config with { Path = path, Config = null });
         }

@@ -223,7 +223,8 @@ internal sealed class ExportFiles
 
     private void AddYaml(string path, string text)
     {
-        if (PlainSecrets.Find(text) is [var field, ..])
+        // A known secret is left to Add, which says where it comes from.
+        if (_redactor.Redact(text) == text && PlainSecrets.Find(text) is [var field, ..])
         {
             throw Refuse(path, field);
         }

@@ -172,13 +172,17 @@ internal sealed class RollbackCommand : OperationCommand
             {
                 yield return $"Cilium (from {release.Chart}, revision {release.Revision})";
             }
+            else if (former.Unopened.Contains(FormerFiles.Release))
+            {
+                yield return "Cilium";
+            }
 
             if (former.Policies is not null)
             {
                 yield return "policies";
             }
 
-            if (former.Validators is not null)
+            if (former.Validators is not null || former.Unopened.Contains(FormerFiles.Validators))
             {
                 yield return "validators";
             }

@@ -18,7 +18,7 @@ public static class SecretFiles
     /// </exception>
     public static void Create(string path, Sensitive content) => PrivateFiles.Guard(path, () =>
         {
-            Prepare(path);
+            PrepareOutsideGit(path);
             using var draft = new DraftFile(path);
             draft.Stream.Write(Encoding.UTF8.GetBytes(content.Reveal()));
             if (!ExclusiveRename.TryMove(draft.Close(), path))
@@ -34,7 +34,7 @@ public static class SecretFiles
     /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> when it cannot be written.</exception>
     public static void Replace(string path, Sensitive content)
     {
-        PrivateFiles.Guard(path, () => Prepare(path));
+        PrivateFiles.Guard(path, () => PrepareOutsideGit(path));
         PrivateFiles.Write(path, content.Reveal());
     }
 
@@ -97,6 +97,20 @@ public static class SecretFiles
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
         GitIgnore.Add(path, isPrefix);
+    }
+
+    private static void PrepareOutsideGit(string path)
+    {
+        Prepare(path);
+        if (GitIgnore.IsMissing(path))
+        {
+            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Git would stage it")
+            {
+                Expected = "a .gitignore next to it that Slipway can add to",
+                Found = "a shared directory, or a .gitignore that is a link",
+                Hint = "choose a directory that only you can write to, and make its .gitignore a regular file",
+            };
+        }
     }
 
     /// <summary>

@@ -17,9 +17,9 @@ public static class FormerFiles
     private const string Talos = "talos";
     private const string Machines = "machines";
     private const string Boots = "boots";
-    private const string Release = "release.json";
+    internal const string Release = "release.json";
     private const string Policies = "policies.json";
-    private const string Validators = "validators.json";
+    internal const string Validators = "validators.json";
 
     /// <summary>The file in a rollback's directory that names the run it undoes.</summary>
     private const string Undone = "undone-run";
@@ -49,12 +49,13 @@ public static class FormerFiles
         }
     }
 
-    internal static void KeepRelease(EffectRecorder effects, ReleaseObservation? live)
+    internal static void KeepRelease(EffectRecorder effects, DesiredState desired, ReleaseObservation? live)
     {
         if (live is { Status: "deployed" })
         {
             var former = new FormerRelease(live.Revision, live.Chart, live.Values);
-            effects.KeepFormer(Release, new Sensitive(JsonSerializer.Serialize(former, StateJson.Default.FormerRelease)));
+            var json = JsonSerializer.Serialize(former, StateJson.Default.FormerRelease);
+            effects.KeepFormer(Release, SealedConfig.Seal(desired, Release, new(json)));
         }
     }
 
@@ -68,11 +69,11 @@ public static class FormerFiles
         effects.KeepFormer(Policies, new Sensitive(new JsonArray([.. policies]).ToJsonString()));
     }
 
-    internal static void KeepValidators(EffectRecorder effects, IEnumerable<Manifest> sets) =>
-        effects.KeepFormer(
-            Validators,
-            new Sensitive(new JsonArray([.. sets.Select(set => (JsonNode)FormerPolicy.Create(set.Id, set.Content).Content)]).ToJsonString())
-        );
+    internal static void KeepValidators(EffectRecorder effects, DesiredState desired, IEnumerable<Manifest> sets)
+    {
+        var json = new JsonArray([.. sets.Select(set => (JsonNode)FormerPolicy.Create(set.Id, set.Content).Content)]).ToJsonString();
+        effects.KeepFormer(Validators, SealedConfig.Seal(desired, Validators, new(json)));
+    }
 
     /// <param name="runFolder">Folder of the run that is undone.</param>
     /// <param name="interrupted">
@@ -126,20 +127,26 @@ public static class FormerFiles
     }
 
     /// <exception cref="SlipwayException">LocalState: a file cannot be read.</exception>
-    public static FormerState Read(string runFolder)
+    public static FormerState Read(string runFolder) => Read(runFolder, desired: null);
+
+    /// <inheritdoc cref="Read(string)"/>
+    /// <param name="desired">Has the key to the encrypted files. Without it, they are only listed.</param>
+    internal static FormerState Read(string runFolder, DesiredState? desired)
     {
         var folder = Path.Combine(runFolder, FileJournal.FormerFolder);
+        List<string> unopened = [];
         try
         {
             return new FormerState
             {
-                Configs = In(Configs).ToDictionary(path => Path.GetFileNameWithoutExtension(path), path => new Sensitive(Text(path))),
+                Configs = In(Configs).ToDictionary(path => Path.GetFileNameWithoutExtension(path), ReadConfig),
                 Talos = In(Talos).ToDictionary(path => Path.GetFileName(path), path => ReleaseVersion.Parse(Text(path).Trim())),
                 Machines = In(Machines).ToDictionary(path => Path.GetFileName(path), Text),
                 Boots = In(Boots).ToDictionary(path => Path.GetFileName(path), Text),
                 Release = Find(Release) is { } release ? JsonSerializer.Deserialize(release, StateJson.Default.FormerRelease) : null,
                 Policies = Objects(Policies),
                 Validators = Objects(Validators),
+                Unopened = unopened,
             };
         }
         catch (Exception error)
@@ -160,7 +167,21 @@ public static class FormerFiles
 
         IEnumerable<string> In(string name) => ListVisibleFiles(Path.Combine(folder, name));
 
-        string? Find(string name) => ReadIfExists(Path.Combine(folder, name));
+        Sensitive ReadConfig(string path) => Open(Path.GetFileNameWithoutExtension(path), Text(path));
+
+        Sensitive Open(string name, string text) => desired is null ? new(text) : SealedConfig.Open(desired, name, new(text));
+
+        string? Find(string name)
+        {
+            var text = ReadIfExists(Path.Combine(folder, name)) is { } kept ? Open(name, kept).Reveal() : null;
+            if (text is null || !SealedConfig.IsSealed(text))
+            {
+                return text;
+            }
+
+            unopened.Add(name);
+            return null;
+        }
 
         List<Manifest>? Objects(string name) =>
             Find(name) is { } text ? [.. JsonNode.Parse(text)!.AsArray().Select(item => Manifest.Read(item!.AsObject()))] : null;

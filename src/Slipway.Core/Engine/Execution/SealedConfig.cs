@@ -7,8 +7,8 @@ using Slipway.Core.Secrets;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// Encrypts the stored previous machine configs if the cluster's secrets are encrypted, because a control plane's config contains all of
-/// those secrets.
+/// Encrypts the stored previous machine configs, Helm values and validators if the cluster has encrypted files, because they contain the
+/// values of those files.
 /// </summary>
 internal static class SealedConfig
 {
@@ -21,14 +21,17 @@ internal static class SealedConfig
             ? new(Header + Convert.ToBase64String(SealedFiles.For(desired).Seal(node, [new(node, config.Reveal(), default)])))
             : config;
 
-    /// <summary>Encrypts a file from a run of another state directory, if the file is a previous machine config.</summary>
-    public static SealedFile Seal(DesiredState desired, SealedFile file) =>
-        Path.GetDirectoryName(file.Name) == InRun
-            ? file with
-            {
-                Text = Seal(desired, Path.GetFileNameWithoutExtension(file.Name), new(file.Text)).Reveal(),
-            }
-            : file;
+    /// <summary>Encrypts a file from a run of another state directory, if the file may contain secrets.</summary>
+    public static SealedFile Seal(DesiredState desired, SealedFile file)
+    {
+        var name = (Path.GetDirectoryName(file.Name), Path.GetFileName(file.Name)) switch
+        {
+            (InRun, var config) => Path.GetFileNameWithoutExtension(config),
+            (FileJournal.FormerFolder, FormerFiles.Release or FormerFiles.Validators) => Path.GetFileName(file.Name),
+            _ => null,
+        };
+        return name is null ? file : file with { Text = Seal(desired, name, new(file.Text)).Reveal() };
+    }
 
     /// <summary>
     /// Encrypts the configs that runs stored before the secrets were moved to SOPS. The caller must hold the state directory's lock.
@@ -92,5 +95,5 @@ internal static class SealedConfig
             };
     }
 
-    private static bool IsSealed(string text) => text.StartsWith(Header, StringComparison.Ordinal);
+    public static bool IsSealed(string text) => text.StartsWith(Header, StringComparison.Ordinal);
 }

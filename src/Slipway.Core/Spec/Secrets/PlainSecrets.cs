@@ -151,12 +151,24 @@ internal static partial class PlainSecrets
         node switch
         {
             YamlMappingNode map => map.Children.SelectMany(child =>
-                ListValues(child.Value, $"{path}.{child.Key.KeyText()}".TrimStart('.'))
+                ListValues(child.Value, $"{path}.{NameOf(child.Key.KeyText(), map)}".TrimStart('.'))
             ),
             YamlSequenceNode list => list.Children.SelectMany(item => ListValues(item, path)),
             YamlScalarNode scalar when scalar.TextOrNothing().Length > 0 => [(path, scalar)],
             _ => [],
         };
+
+    /// <summary>
+    /// Returns a key's part of a path. Kubernetes writes a variable as 'name' and 'value', so that name says whether the value is secret,
+    /// unless the value only refers to another variable.
+    /// </summary>
+    private static string NameOf(string key, YamlMappingNode map) =>
+        key == "value"
+        && map.Find("name").Text() is { } name
+        && SecretPath().IsMatch(name)
+        && !map.Find(key).TextOrNothing().StartsWith("$(", StringComparison.Ordinal)
+            ? name
+            : key;
 
     /// <summary>
     /// Matches a PEM private key, also in base64 at each of the three alignments, an age key, a Solana keypair and a Talos token.

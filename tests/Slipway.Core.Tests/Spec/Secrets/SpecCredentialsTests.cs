@@ -42,4 +42,14 @@ public sealed class SpecCredentialsTests
 
         Assert.Equal(key, found.SingleOrDefault()?.Key);
     }
+
+    [Theory]
+    [InlineData("{name: DB_PASSWORD, value: letmein}", "extraEnv.DB_PASSWORD")]
+    [InlineData("{name: AWS_SECRET_ACCESS_KEY, value: letmein}", "extraEnv.AWS_SECRET_ACCESS_KEY")]
+    [InlineData("{name: DB_PASSWORD, value: '${password}'}", null)]
+    [InlineData("{name: DB_PASSWORD, value: $(FROM_SECRET)}", null)]
+    [InlineData("{name: DB_PASSWORD, valueFrom: {secretKeyRef: {name: db, key: password}}}", null)]
+    [InlineData("{name: ZONE, value: frankfurt}", null)]
+    public void The_value_of_an_environment_variable_is_judged_by_its_name(string entry, string? path) =>
+        Assert.Equal(path, PlainSecrets.Find($"extraEnv: [{entry}]").SingleOrDefault());
 }

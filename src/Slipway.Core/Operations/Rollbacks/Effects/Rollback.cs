@@ -95,7 +95,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 
     private static FormerState ReadPreviousState(DesiredState desired, string runFolder)
     {
-        var former = FormerFiles.Read(runFolder);
+        var former = FormerFiles.Read(runFolder, desired);
         if (former.IsEmpty)
         {
             throw new SlipwayException(FailureReason.NotFound, $"run {Path.GetFileName(runFolder)} kept nothing to go back to")
@@ -104,10 +104,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             };
         }
 
-        return former with
-        {
-            Configs = former.Configs.ToDictionary(pair => pair.Key, pair => SealedConfig.Open(desired, pair.Key, pair.Value)),
-        };
+        return former;
     }
 
     /// <summary>
@@ -256,7 +253,7 @@ internal sealed class CiliumRollbackPhase(
         }
 
         installer.ThrowIfHelmRuns();
-        FormerFiles.KeepRelease(effects, latest.Cluster.Release);
+        FormerFiles.KeepRelease(effects, desired, latest.Cluster.Release);
         if (mode.EndsAudit)
         {
             HarmfulChangesCheck.ThrowIfAny([.. PolicyRefusals.Find(desired, latest.Snapshot())]);

@@ -74,7 +74,7 @@ internal sealed class CiliumPhase(
     /// <summary>Records the running release for a rollback, and the masked values that replace it.</summary>
     public static void KeepInJournal(EffectRecorder effects, DesiredState desired, ClusterObservation cluster)
     {
-        FormerFiles.KeepRelease(effects, cluster.Release);
+        FormerFiles.KeepRelease(effects, desired, cluster.Release);
         var values = CiliumPlanner.GetHelmValues(desired, cluster);
         effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));
     }

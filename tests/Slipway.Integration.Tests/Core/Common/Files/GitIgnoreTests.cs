@@ -1,3 +1,4 @@
+using Slipway.Cli;
 using Slipway.Core.Files;
 using Slipway.Integration.Tests.Extension;
 using Slipway.Testing.Simulation.Commands;
@@ -26,14 +27,15 @@ public sealed class GitIgnoreTests : IDisposable
     [Theory]
     [InlineData("1777", false)]
     [InlineData("775", true)]
-    public async Task What_git_sees_is_warned_of(string mode, bool hasLink)
+    public async Task A_secret_that_git_would_see_is_not_written(string mode, bool hasLink)
     {
         if (hasLink)
         {
             File.CreateSymbolicLink(_folder.At(".gitignore"), _folder.At("cluster.yaml"));
         }
 
-        Assert.Contains("keep it out of git", await WriteKubeconfigAsync(mode), StringComparison.Ordinal);
+        Assert.Contains("Git would stage it", await WriteKubeconfigAsync(mode, ExitCodes.Failure), StringComparison.Ordinal);
+        Assert.False(File.Exists(_folder.At("admin.conf")));
         Assert.Equal(CommandFolder.Spec, _folder.Read("cluster.yaml"));
     }
 
@@ -47,14 +49,14 @@ public sealed class GitIgnoreTests : IDisposable
 
     private Task<string> GitAsync(params string[] args) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. args]);
 
-    private async Task<string> WriteKubeconfigAsync(string mode)
+    private async Task<string> WriteKubeconfigAsync(string mode, int exitCode = ExitCodes.Ok)
     {
         await GitAsync("init", "-q");
         File.SetUnixFileMode(_folder.Path, (UnixFileMode)Convert.ToInt32(mode, 8));
 
         var run = await _folder.Run("kubeconfig", "admin.conf");
 
-        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.True(run.ExitCode == exitCode, run.Error);
         return run.Error;
     }
 }

@@ -198,7 +198,9 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
 
         // The rest of a shell's form is not shown, because a default may be a password.
         var isName = Variable.IsName(reference.Name);
-        var fix = isName ? similar ?? "define it under 'variables' or 'variableFiles'." : "define a variable, and write only its name.";
+        var fix = isName
+            ? similar ?? "define it under 'variables' or 'variableFiles'."
+            : "write only a name of letters, digits and underscores.";
         return place with
         {
             Message = isName ? $"{reference} is not a variable of the spec" : "a reference has more than a variable's name",

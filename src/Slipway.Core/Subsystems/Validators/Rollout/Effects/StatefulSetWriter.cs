@@ -8,12 +8,13 @@ internal sealed class StatefulSetWriter(
     NextPodCheck successors,
     PostponedUpdates postponed,
     ICluster kubernetes,
+    DesiredState desired,
     IFacts latest,
     EffectRecorder effects
 )
 {
     public static StatefulSetWriter For(RunContext run) =>
-        new(NextPodCheck.For(run), run.Postponed, run.Kubernetes, run.Facts, run.Effects);
+        new(NextPodCheck.For(run), run.Postponed, run.Kubernetes, run.Desired, run.Facts, run.Effects);
 
     /// <exception cref="SlipwayException">NotApproved: the plan lacks the action. Unsafe: the pod could be a second holder.</exception>
     public async Task ApplyAsync(WantedSet set, PlannedAction action, CancellationToken cancellationToken)
@@ -51,7 +52,7 @@ internal sealed class StatefulSetWriter(
     private void KeepForRollback()
     {
         var sets = (latest.Cluster.Pairs ?? []).SelectMany(pair => pair.Members).Select(member => member.Set);
-        FormerFiles.KeepValidators(effects, sets.Where(set => set.Pair is not null).Select(set => set.Manifest));
+        FormerFiles.KeepValidators(effects, desired, sets.Where(set => set.Pair is not null).Select(set => set.Manifest));
     }
 
     private async Task CreateAsync(WantedSet set, CancellationToken cancellationToken)

@@ -91,6 +91,7 @@ public sealed class OwnPatchesTests : IDisposable
     [InlineData("", "${token}", "${token} is not a variable")]
     [InlineData("variables: {zone: fra}", "ntp.${region}.example", "${region} is not a variable")]
     [InlineData("variables: {zone: fra}", "ntp.${zone:-hunter2}.example", "more than a variable's name")]
+    [InlineData("variables: {zone: fra}", "ntp.${ zone }.example", "more than a variable's name")]
     public async Task A_reference_without_a_value_is_an_error(string variables, string value, string expected)
     {
         WriteSpec(variables, $"machine: {{env: {{A: '{value}'}}}}");
@@ -99,6 +100,7 @@ public sealed class OwnPatchesTests : IDisposable
 
         Assert.Matches($"patch.yaml:1:.*error: .*{Regex.Escape(expected)}", said);
         Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
+        await RunAsync(ExitCodes.BadInput, "config", "render", "--show-secrets");
     }
 
     [Theory]
