@@ -39,8 +39,8 @@ public static class ConfigDiff
             return [];
         }
 
-        var left = ReadOrThrow("before", before);
-        var right = ReadOrThrow("after", after).ToDictionary(document => document.Identity);
+        var left = MachineConfigText.ReadSharedOrThrow("before", before);
+        var right = MachineConfigText.ReadSharedOrThrow("after", after).ToDictionary(document => document.Identity);
         var changes = new List<ChangedNode>();
         foreach (var document in left)
         {
@@ -56,13 +56,6 @@ public static class ConfigDiff
 
         changes.AddRange(right.Values.Select(document => Whole(ChangeKind.Added, document)));
         return UnmovedSettings.Mark(MovedSettings.Mark(changes));
-    }
-
-    private static IReadOnlyList<ConfigDocument> ReadOrThrow(string file, string text)
-    {
-        var findings = new List<Diagnostic>();
-        var documents = MachineConfigText.ReadShared(file, text, findings);
-        return findings.Count == 0 ? documents : throw new BadInputException(findings);
     }
 
     /// <summary>

@@ -43,8 +43,11 @@ internal sealed record ValidatorSpec
 
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The common arguments, and those of each node.</summary>
+    public IEnumerable<WrittenArguments> AllArguments => NodeArguments.Values.Prepend(Arguments);
+
     /// <summary>The names that the arguments of any node refer to.</summary>
-    public IEnumerable<string> UsedVariables => NodeArguments.Values.Prepend(Arguments).SelectMany(arguments => arguments.Used);
+    public IEnumerable<string> UsedVariables => AllArguments.SelectMany(arguments => arguments.Used);
 
     /// <summary>The spec's variables that the arguments refer to. They are not part of the validator's environment.</summary>
     public IReadOnlyDictionary<string, string> SpecVariables { get; init; } = new Dictionary<string, string>();

@@ -24,18 +24,25 @@ public static class MachineConfigText
         Parse(file, YamlText.Load(file, text, findings), findings);
 
     /// <exception cref="BadInputException">The text is not a machine config.</exception>
-    public static IReadOnlyList<ConfigDocument> ParseOrThrow(string file, string text)
-    {
-        var findings = new List<Diagnostic>();
-        var documents = Parse(file, text, findings);
-        return findings.Count == 0 ? documents : throw new BadInputException(findings);
-    }
+    public static IReadOnlyList<ConfigDocument> ParseOrThrow(string file, string text) => OrThrow(findings => Parse(file, text, findings));
 
     /// <summary>
     /// Returns the valid documents of a config, which the caller must not change. Callers share them, because one plan reads each config
     /// dozens of times.
     /// </summary>
     internal static IReadOnlyList<ConfigDocument> ReadShared(string text) => ReadShared("config", text, []);
+
+    /// <inheritdoc cref="ReadShared(string)"/>
+    /// <exception cref="BadInputException">The text is not a machine config.</exception>
+    internal static IReadOnlyList<ConfigDocument> ReadSharedOrThrow(string file, string text) =>
+        OrThrow(findings => ReadShared(file, text, findings));
+
+    private static IReadOnlyList<ConfigDocument> OrThrow(Func<List<Diagnostic>, IReadOnlyList<ConfigDocument>> read)
+    {
+        var findings = new List<Diagnostic>();
+        var documents = read(findings);
+        return findings.Count == 0 ? documents : throw new BadInputException(findings);
+    }
 
     /// <inheritdoc cref="ReadShared(string)"/>
     internal static IReadOnlyList<ConfigDocument> ReadShared(string file, string text, List<Diagnostic> findings)

@@ -1,12 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
-using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Support;
 using Slipway.Core.Support.Effects;
@@ -44,14 +41,13 @@ internal sealed class SupportCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await _talosconfig.OpenSessionAsync(context, context.Get(_nodes), cancellationToken);
-        var specText = session.Desired.Text?.Reveal() ?? "";
         var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         context.Output.Note($"collecting from {nodes.Count} nodes and Kubernetes ...");
         List<SupportItem> items =
         [
             SupportText.Prepare("version.txt", $"slipway {BuildInfo.Version}\n"),
-            SupportText.Prepare("cluster.yaml", OperatorFiles.CleanSpec(specText)),
+            SupportText.Prepare("cluster.yaml", OperatorFiles.CleanSpec(session.Desired.Text?.Reveal() ?? "")),
             .. ReadJournals(session.Folder),
         ];
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
@@ -65,8 +61,7 @@ internal sealed class SupportCommand : SlipwayCommand
         var now = session.Time.GetUtcNow();
         var name = string.Create(CultureInfo.InvariantCulture, $"slipway-support-{session.Spec.Name}-{now:yyyyMMdd'T'HHmmss'Z'}");
         var path = context.FullPath(context.Get(_file) ?? $"{name}.tar.gz");
-        var unknown = await FindUnknownValuesAsync(cluster, session.Desired, cancellationToken);
-        Redact(items, context.Output.Redactor, FindSecrets(session, specText).Concat(unknown));
+        Redact(items, context.Output.Redactor, await SupportSecrets.FindAsync(session.Desired, cluster, cancellationToken));
         var size = SupportBundle.Write(path, name, items, now);
         if (GitIgnore.IsMissing(path))
         {
@@ -96,8 +91,7 @@ internal sealed class SupportCommand : SlipwayCommand
     /// </summary>
     private static void Redact(List<SupportItem> items, Redactor redactor, IEnumerable<Sensitive> secrets)
     {
-        // Cilium's namespace is not a secret, although it appears in a config field that is masked.
-        redactor.Register(secrets.Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
+        redactor.Register(secrets);
         for (var i = 0; i < items.Count; i++)
         {
             // SupportText.Prepare has already masked the secret patterns in the item's text, but not in its error message.
@@ -105,39 +99,6 @@ internal sealed class SupportCommand : SlipwayCommand
             var maskedText = text is null ? null : redactor.Redact(text);
             var maskedProblem = problem is null ? null : redactor.Redact(SecretPatterns.Mask(problem));
             items[i] = new SupportItem(path, maskedText, maskedProblem);
-        }
-    }
-
-    /// <summary>Secrets from the configs and the spec, to be masked wherever a node or a pod repeats them.</summary>
-    private static IEnumerable<Sensitive> FindSecrets(ClusterSession session, string spec) =>
-        session
-            .Desired.Configs.Values.Select(config => config.Reveal())
-            .SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)))
-            .Concat(new SpecSecrets(spec).Hidden);
-
-    /// <summary>
-    /// Finds the possible secrets among Cilium's installed values that the spec does not have, such as the previous value of an encrypted
-    /// variable.
-    /// </summary>
-    private static async Task<IEnumerable<Sensitive>> FindUnknownValuesAsync(
-        ICluster cluster,
-        DesiredState desired,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            var release = await cluster.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
-            var installed = ValuesYaml.Write(release?.Values ?? []);
-            var wanted = desired.CiliumValues.ToJsonString();
-            return OperatorFiles
-                .FindHidden(installed, ConfigRedactor.RedactOther(installed))
-                .Where(value => !wanted.Contains(value.Reveal(), StringComparison.Ordinal));
-        }
-        catch (SlipwayException)
-        {
-            // The bundle is needed most when Kubernetes does not respond, and then has none of its objects.
-            return [];
         }
     }
 

@@ -6,7 +6,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Core.Files;
 using Slipway.Core.Identity;
-using Slipway.Core.Preparing;
+using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -61,14 +61,15 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             }
         );
         var reveal = context.Get(_reveal);
+        var nodes = _nodes.Select(context, session.Spec);
         if (reveal)
         {
             AccessFile.RequireSecrets(session);
             // These configs can be applied to a node.
-            SpecFolder.ThrowIfErrors([.. session.Desired.Faults.Where(fault => fault.Stops == FaultScope.Configs)]);
+            SpecErrorRefusals.ThrowIfInConfigs(session.Desired, nodes);
         }
 
-        var configs = _nodes.Select(context, session.Spec).Select(node => Render(session, node, reveal)).ToList();
+        var configs = nodes.Select(node => Render(session, node, reveal)).ToList();
         if (context.Get(_folder) is { } folder)
         {
             Write(context, context.FullPath(folder), configs, reveal);

@@ -171,7 +171,6 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         );
         var secrets = session.Spec.IsDescription ? "the cluster's secrets file" : session.Spec.SecretsFile;
         context.Output.Note($"The snapshot contains all Kubernetes Secrets. Keep {secrets} too: a restore needs both.");
-        GitWarning.Print(context, path);
         if (health.FindConflict(restore) is not { } conflict)
         {
             return ExitCodes.Ok;

@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Preparing;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Refusals;
@@ -40,6 +41,13 @@ internal static class SpecErrorRefusals
         }
     }
 
+    /// <exception cref="BadInputException">A spec error affects the config of one of the nodes.</exception>
+    public static void ThrowIfInConfigs(DesiredState desired, IReadOnlyList<NodeSpec> nodes)
+    {
+        var errors = desired.Faults.Where(fault => fault.Stops == FaultScope.Configs && nodes.Any(node => IsIn(fault, desired, node.Name)));
+        SpecFolder.ThrowIfErrors([.. errors]);
+    }
+
     private static IEnumerable<Diagnostic> FindConcerned(DesiredState desired, ObservedState observed)
     {
         if (desired.Faults.Count == 0)
@@ -60,16 +68,16 @@ internal static class SpecErrorRefusals
                 FaultScope.CiliumValues => changesCilium,
                 FaultScope.Network => changesCilium
                     || configs.Exists(action => action.Trial is not null || action.Cost == ActionCost.Install),
-                FaultScope.Configs => configs.Exists(action => Sends(desired, action, fault)),
+                FaultScope.Configs => configs.Exists(action => IsIn(fault, desired, action.Target)),
                 FaultScope.Manifests => isNew || configs.SelectMany(action => action.Settings).Any(IsManifest),
                 _ => desired.Spec.Validators.Any(one => fault.Stops == FaultScope.Validator(one.Name) && Changes(one, desired, observed)),
             }
         );
     }
 
-    private static bool Sends(DesiredState desired, PlannedAction action, Diagnostic fault) =>
+    private static bool IsIn(Diagnostic fault, DesiredState desired, string node) =>
         fault.SentText is not { } text
-        || desired.Configs.GetValueOrDefault(action.Target)?.Reveal().Contains(text.Reveal(), StringComparison.Ordinal) != false;
+        || desired.Configs.GetValueOrDefault(node)?.Reveal().Contains(text.Reveal(), StringComparison.Ordinal) != false;
 
     private static bool IsManifest(PlannedChange setting) =>
         setting.Path.Split('.', '[', '/') is ["cluster", "inlineManifests", ..] or ["KubeInlineManifestConfig", ..];

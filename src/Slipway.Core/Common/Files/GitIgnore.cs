@@ -116,7 +116,7 @@ public static class GitIgnore
         }
         catch (Exception error) when (isShared && error is (IOException or UnauthorizedAccessException))
         {
-            // Another user's .gitignore in a shared folder must not prevent a backup.
+            // The file belongs to another user. For a secret, the caller checks afterwards whether git ignores it.
         }
 
         return false;

@@ -18,7 +18,7 @@ public static class SecretFiles
     /// </exception>
     public static void Create(string path, Sensitive content) => PrivateFiles.Guard(path, () =>
         {
-            PrepareOutsideGit(path);
+            Prepare(path);
             using var draft = new DraftFile(path);
             draft.Stream.Write(Encoding.UTF8.GetBytes(content.Reveal()));
             if (!ExclusiveRename.TryMove(draft.Close(), path))
@@ -34,7 +34,7 @@ public static class SecretFiles
     /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> when it cannot be written.</exception>
     public static void Replace(string path, Sensitive content)
     {
-        PrivateFiles.Guard(path, () => PrepareOutsideGit(path));
+        PrivateFiles.Guard(path, () => Prepare(path));
         PrivateFiles.Write(path, content.Reveal());
     }
 
@@ -92,16 +92,12 @@ public static class SecretFiles
         return (new Sensitive(text), (mode & OthersMayRead) == 0 || IsForPod(path, mode) ? [] : [WorldReadable(path, mode)]);
     }
 
-    /// <param name="isPrefix">True for files whose names are the path plus a random suffix.</param>
-    internal static void Prepare(string path, bool isPrefix = false)
+    /// <summary>Creates the directory of a file that will hold secrets, and keeps that file out of Git.</summary>
+    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> if Git would stage the file.</exception>
+    internal static void Prepare(string path)
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
-        GitIgnore.Add(path, isPrefix);
-    }
-
-    private static void PrepareOutsideGit(string path)
-    {
-        Prepare(path);
+        GitIgnore.Add(path, isPrefix: false);
         if (GitIgnore.IsMissing(path))
         {
             throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Git would stage it")

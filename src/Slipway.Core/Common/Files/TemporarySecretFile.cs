@@ -32,7 +32,8 @@ public sealed partial class TemporarySecretFile : IDisposable
         TemporarySecretFile? created = null;
         PrivateFiles.Guard(folder, () =>
         {
-            SecretFiles.Prepare(System.IO.Path.Combine(folder, name), isPrefix: true);
+            PrivateFiles.EnsureFolder(folder);
+            GitIgnore.Add(System.IO.Path.Combine(folder, name), isPrefix: true);
             created = new TemporarySecretFile(
                 PrivateFiles.CreateNew(System.IO.Path.Combine(folder, $"{name}{Guid.NewGuid():N}"), FileShare.None)
             );

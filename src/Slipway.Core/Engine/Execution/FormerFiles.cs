@@ -126,12 +126,16 @@ public static class FormerFiles
         return clusterFiles.Concat(nodeFiles.Select(path => Path.GetRelativePath(folder, path)));
     }
 
+    /// <summary>Reads the previous state without decrypting it, which is enough to tell what the run changed.</summary>
     /// <exception cref="SlipwayException">LocalState: a file cannot be read.</exception>
-    public static FormerState Read(string runFolder) => Read(runFolder, desired: null);
+    public static FormerState Read(string runFolder) => Read(runFolder, open: (_, text) => new(text));
 
+    /// <summary>Reads the previous state, and decrypts it with the cluster's key.</summary>
     /// <inheritdoc cref="Read(string)"/>
-    /// <param name="desired">Has the key to the encrypted files. Without it, they are only listed.</param>
-    internal static FormerState Read(string runFolder, DesiredState? desired)
+    internal static FormerState Decrypt(string runFolder, DesiredState desired) =>
+        Read(runFolder, open: (name, text) => SealedConfig.Open(desired, name, new(text)));
+
+    private static FormerState Read(string runFolder, Func<string, string, Sensitive> open)
     {
         var folder = Path.Combine(runFolder, FileJournal.FormerFolder);
         List<string> unopened = [];
@@ -167,13 +171,11 @@ public static class FormerFiles
 
         IEnumerable<string> In(string name) => ListVisibleFiles(Path.Combine(folder, name));
 
-        Sensitive ReadConfig(string path) => Open(Path.GetFileNameWithoutExtension(path), Text(path));
-
-        Sensitive Open(string name, string text) => desired is null ? new(text) : SealedConfig.Open(desired, name, new(text));
+        Sensitive ReadConfig(string path) => open(Path.GetFileNameWithoutExtension(path), Text(path));
 
         string? Find(string name)
         {
-            var text = ReadIfExists(Path.Combine(folder, name)) is { } kept ? Open(name, kept).Reveal() : null;
+            var text = ReadIfExists(Path.Combine(folder, name)) is { } kept ? open(name, kept).Reveal() : null;
             if (text is null || !SealedConfig.IsSealed(text))
             {
                 return text;

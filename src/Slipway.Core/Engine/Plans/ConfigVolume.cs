@@ -44,7 +44,7 @@ internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize,
         }
 
         return MachineConfigText
-            .Parse("config", text, new List<Diagnostic>())
+            .ReadShared(text)
             .Where(document => document.Kind is "UserVolumeConfig" or "RawVolumeConfig" or "SwapVolumeConfig")
             .Select(document => Parse($"{char.ToLowerInvariant(document.Kind![0])}-{document.Name}", document.Root));
     }

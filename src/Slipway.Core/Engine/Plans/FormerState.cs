@@ -32,10 +32,10 @@ public sealed record FormerState
     /// </summary>
     internal IReadOnlyDictionary<string, string> Boots { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>True if there is nothing to roll back.</summary>
     /// <summary>The files that were not read, because they are encrypted.</summary>
     internal IReadOnlyList<string> Unopened { get; init; } = [];
 
+    /// <summary>True if there is nothing to roll back.</summary>
     public bool IsEmpty => Configs.Count + Talos.Count + Unopened.Count == 0 && Release is null && Policies is null && Validators is null;
 
     /// <summary>Describes the booted image in enough detail to distinguish two images of the same Talos version.</summary>

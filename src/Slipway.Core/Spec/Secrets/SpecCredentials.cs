@@ -46,7 +46,7 @@ internal static partial class SpecCredentials
 
     private static IEnumerable<SpecCredential> FindInValidator(ValidatorSpec validator)
     {
-        var written = ListArguments(validator).ToList();
+        var written = validator.AllArguments.ToList();
         var words =
             from word in written.SelectMany(arguments => arguments.Words)
             where word.Parts.All(part => part.Variable is null) && IsSecretSetting(word.Text)
@@ -68,30 +68,30 @@ internal static partial class SpecCredentials
 
         var texts = spec.AllPatches.DistinctBy(patch => patch.Path ?? patch.Inline).Select(readPatch).Append(spec.Cilium.ValuesOverride);
         var secretNames = texts.OfType<string>().SelectMany(PlainSecrets.ListSecretVariables).ToHashSet();
+        var rpc = spec.Xdp.Stake?.UnfilledRpc ?? "";
+        var settings = spec.Validators.SelectMany(ListSettings).ToList();
         return from variable in variables
-            where secretNames.Contains(variable.Key) || IsCredential(spec, variable.Key, variable.Value.Text)
+            where secretNames.Contains(variable.Key) || IsCredential(variable.Key, variable.Value.Text, rpc, settings)
             select new SpecCredential($"variables.{variable.Key}", new(variable.Value.Text));
     }
 
     /// <summary>True if a variable is a credential by its name, or makes one of the RPC's URL or of a validator's setting.</summary>
-    private static bool IsCredential(ClusterSpec spec, string name, string value)
+    private static bool IsCredential(string name, string value, string rpc, List<string> settings)
     {
-        var settings = spec.Validators.SelectMany(validator =>
-            ListArguments(validator)
-                .SelectMany(arguments => arguments.Words)
-                .Select(word => string.Concat(word.Parts.Select(part => part.Variable is { } used ? $"${{{used}}}" : part.Text)))
-                .Concat(validator.Variables.Select(variable => $"{variable.Key}={variable.Value}"))
-        );
         return PlainSecrets.IsSecretText($"{name}={value}")
-            || Completes(spec.Xdp.Stake?.UnfilledRpc ?? "", HasApiKey)
+            || Completes(rpc, HasApiKey)
             || settings.Any(text => Completes(text, IsSecretSetting));
 
         bool Completes(string text, Func<string, bool> isSecret) =>
             !isSecret(text) && isSecret(VariableReference.Fill(text, used => used == name ? value : null));
     }
 
-    private static IEnumerable<WrittenArguments> ListArguments(ValidatorSpec validator) =>
-        validator.NodeArguments.Values.Prepend(validator.Arguments);
+    /// <summary>Returns a validator's arguments and environment, with their references to variables.</summary>
+    private static IEnumerable<string> ListSettings(ValidatorSpec validator) =>
+        validator
+            .AllArguments.SelectMany(arguments => arguments.Words)
+            .Select(word => string.Concat(word.Parts.Select(part => part.Variable is { } used ? $"${{{used}}}" : part.Text)))
+            .Concat(validator.Variables.Select(variable => $"{variable.Key}={variable.Value}"));
 
     private static bool IsSecretSetting(string text) => PlainSecrets.IsSecretText(text) || Keypair().IsMatch(text);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
@@ -6,7 +7,9 @@ using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Ports;
+using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -245,6 +248,42 @@ public sealed class EffectGuardTests : RunTestBase
     }
 
     [Fact]
+    public void The_previous_validators_are_encrypted_and_still_count_as_a_change()
+    {
+        Fake.Desired = Fake.Desired with { HasEncryptedFiles = true };
+        var set = JsonNode.Parse(
+            """{"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "a"}, "spec": {"b": "hunter2"}}"""
+        );
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+
+        FormerFiles.KeepValidators(Fake.Context(journal).Effects, Fake.Desired, [Manifest.Read(set!.AsObject())]);
+
+        Assert.DoesNotContain("hunter2", ReadRuns());
+        Assert.False(FormerFiles.Read(journal.Folder).IsEmpty);
+        Assert.Contains("hunter2", Assert.Single(FormerFiles.Decrypt(journal.Folder, Fake.Desired).Validators!).Content.ToJsonString());
+    }
+
+    [Fact]
+    public async Task The_journal_of_an_emergency_change_is_masked()
+    {
+        var action = s_reboot with { Summary = "set hunter2" };
+        var runner = Fake.Operations() with { Mask = text => text.Replace("hunter2", "masked") };
+
+        await runner.RunUnlockedAsync(
+            Propose(action),
+            async run =>
+            {
+                await run.Effects.EffectAsync(action, CountEffect);
+                return 0;
+            },
+            Cancel
+        );
+
+        Assert.Contains("set masked", ReadRuns());
+        Assert.DoesNotContain("hunter2", ReadRuns());
+    }
+
+    [Fact]
     public void A_term_ends_on_time_although_its_timer_is_late()
     {
         var wallClock = new FakeTimeProvider();
@@ -264,6 +303,9 @@ public sealed class EffectGuardTests : RunTestBase
 
     private Proposal Propose(params PlannedAction[] actions) =>
         new(new Plan(actions, []), Define(actions, (run, action) => run.Effects.EffectAsync(action, CountEffect)));
+
+    private string ReadRuns() =>
+        string.Concat(Directory.EnumerateFiles(Fake.Folder.Runs, "*", SearchOption.AllDirectories).Select(File.ReadAllText));
 
     private Task<int> CountEffect() => Task.FromResult(++_effects);
 

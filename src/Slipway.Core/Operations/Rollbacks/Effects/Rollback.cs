@@ -95,7 +95,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 
     private static FormerState ReadPreviousState(DesiredState desired, string runFolder)
     {
-        var former = FormerFiles.Read(runFolder, desired);
+        var former = FormerFiles.Decrypt(runFolder, desired);
         if (former.IsEmpty)
         {
             throw new SlipwayException(FailureReason.NotFound, $"run {Path.GetFileName(runFolder)} kept nothing to go back to")

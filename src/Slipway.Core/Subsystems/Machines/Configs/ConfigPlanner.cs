@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
@@ -12,6 +14,9 @@ namespace Slipway.Core.Configs;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigPlanner
 {
+    /// <summary>The last plans for an observation. The warnings and refusals of one plan ask for them again.</summary>
+    private static readonly ConditionalWeakTable<ObservedState, Planned> s_planned = [];
+
     public static IReadOnlyList<PlannedAction> ControlPlanes(DesiredState desired, ObservedState observed) =>
         Plan(NodeRole.ControlPlane, desired, observed);
 
@@ -28,6 +33,16 @@ public static class ConfigPlanner
     /// them in different orders.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(NodeRole role, DesiredState desired, ObservedState observed)
+    {
+        if (!s_planned.TryGetValue(observed, out var planned) || !ReferenceEquals(planned.Desired, desired))
+        {
+            s_planned.AddOrUpdate(observed, planned = new(desired, ByRole: new()));
+        }
+
+        return planned.ByRole.GetOrAdd(role, _ => PlanNodes(role, desired, observed));
+    }
+
+    private static IReadOnlyList<PlannedAction> PlanNodes(NodeRole role, DesiredState desired, ObservedState observed)
     {
         var members = new LiveMembers(desired, observed);
         return
@@ -247,4 +262,6 @@ public static class ConfigPlanner
         var disk = InstallDisk.Find(node.Install, seen.Disks);
         return disk is not null ? $"{disk.Device} ({InstallDisk.Describe(node.Install)})" : InstallDisk.Describe(node.Install);
     }
+
+    private sealed record Planned(DesiredState Desired, ConcurrentDictionary<NodeRole, IReadOnlyList<PlannedAction>> ByRole);
 }

@@ -24,7 +24,7 @@ internal static class LostServerWarnings
             return null;
         }
 
-        var settings = new ServerSettings(Parse(desired.Configs[node.Name]), desired.Spec.TalosOf(node));
+        var settings = new ServerSettings(MachineConfigText.ReadShared(desired.Configs[node.Name].Reveal()), desired.Spec.TalosOf(node));
         lost.RemoveAll(servers => settings.IsConfigured(servers.Kind));
         if (lost.Count == 0)
         {
@@ -51,7 +51,8 @@ internal static class LostServerWarnings
         }
 
         // A lease that the running config does not request comes from the platform, and survives a config change.
-        return seen.Config is { } running && !RequestsLease(NodeNetworkReader.Read(Parse(running), node.Address), servers.Link, seen);
+        return seen.Config is { } running
+            && !RequestsLease(NodeNetworkReader.Read(MachineConfigText.ReadShared(running.Reveal()), node.Address), servers.Link, seen);
     }
 
     /// <summary>True if the config runs DHCP on the link, or on a link that may replace it, such as a new bond or an alias.</summary>
@@ -73,6 +74,4 @@ internal static class LostServerWarnings
         var source = servers.Source == ServerSource.Dhcp ? "DHCP lease" : "boot medium";
         return $"the {ServerSettings.Describe(servers.Kind)} servers of its {source} ({string.Join(", ", servers.Addresses)})";
     }
-
-    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) => MachineConfigText.ReadShared(config.Reveal());
 }

@@ -35,15 +35,14 @@ internal static class ServiceDocuments
     /// </summary>
     public static Sensitive? AddNew(Sensitive live, Sensitive wanted)
     {
-        var present = Parse(live);
-        var added = Parse(wanted)
+        var present = MachineConfigText.ReadShared(live.Reveal());
+        var added = MachineConfigText
+            .ReadShared(wanted.Reveal())
             .Where(document => document is { Kind: Kind, Name: not FilterExtension.Name })
             .ExceptBy(present.Select(document => document.Label), document => document.Label)
             .ToList();
         return added.Count == 0 ? null : new Sensitive(MachineConfigText.Write([.. present, .. added]));
     }
-
-    private static IReadOnlyList<ConfigDocument> Parse(Sensitive config) => MachineConfigText.ReadShared(config.Reveal());
 }
 
 /// <summary>An extension's service that does not start without a config document of the same name.</summary>

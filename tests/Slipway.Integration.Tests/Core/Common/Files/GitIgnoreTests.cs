@@ -1,4 +1,6 @@
 using Slipway.Cli;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Integration.Tests.Extension;
 using Slipway.Testing.Simulation.Commands;
@@ -37,6 +39,19 @@ public sealed class GitIgnoreTests : IDisposable
         Assert.Contains("Git would stage it", await WriteKubeconfigAsync(mode, ExitCodes.Failure), StringComparison.Ordinal);
         Assert.False(File.Exists(_folder.At("admin.conf")));
         Assert.Equal(CommandFolder.Spec, _folder.Read("cluster.yaml"));
+    }
+
+    [Fact]
+    public async Task An_etcd_snapshot_that_git_would_see_is_not_downloaded()
+    {
+        await GitAsync("init", "-q");
+        File.CreateSymbolicLink(_folder.At(".gitignore"), _folder.At("cluster.yaml"));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            SnapshotFile.SaveAsync(_ => Task.CompletedTask, isCopy: false, _folder.At("etcd.db"), replace: false, CancellationToken.None)
+        );
+
+        Assert.Contains("Git would stage it", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -77,6 +77,16 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reference_without_a_value_stops_only_the_configs_that_have_it()
+    {
+        WriteSpec("", "machine: {env: {A: '${token}'}}");
+        File.WriteAllText(_folder["cluster.yaml"], File.ReadAllText(_folder["cluster.yaml"]).Replace("{all:", "{worker:"));
+
+        await RunAsync(ExitCodes.Ok, "config", "render", "--show-secrets", "--node", "cp1");
+        Assert.Contains("${token} is not", await RunAsync(ExitCodes.BadInput, "config", "render", "--show-secrets", "--node", "w1"));
+    }
+
+    [Fact]
     public async Task A_variable_of_single_nodes_in_the_values_of_cilium_does_not_stop_the_configs()
     {
         WriteSpec("", "machine: {env: {PLACE: here}}", ofWorker: "{rack: '7'}");

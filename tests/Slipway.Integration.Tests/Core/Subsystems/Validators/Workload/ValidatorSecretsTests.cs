@@ -25,4 +25,15 @@ public sealed class ValidatorSecretsTests
         Assert.DoesNotContain("hunter2", string.Concat(changes.Select(change => change.After)), StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", ValidatorSecrets.MaskLog(log, after), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_long_value_stays_whole_so_that_the_output_can_mask_it()
+    {
+        var before = DeployedPair.CreateSet("w1").Template;
+        var after = DeployedPair.CreateSet("w1").Template;
+        var value = string.Concat(Enumerable.Repeat("info,", 100));
+        PodJson.FindContainer(after.Spec)!["env"] = JsonNode.Parse($$"""[{"name": "RUST_LOG", "value": "{{value}}"}]""");
+
+        Assert.Contains(ValidatorSettings.Compare(before.Json, after.Json), change => change.After == value);
+    }
 }
