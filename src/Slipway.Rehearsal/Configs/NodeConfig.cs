@@ -16,13 +16,14 @@ namespace Slipway.Rehearsal.Configs;
 internal sealed class NodeConfig
 {
     private readonly YamlNode? _main;
-    private readonly IReadOnlyList<YamlNode> _documents;
+    private readonly ILookup<string?, YamlNode> _byKind;
 
     private NodeConfig(string text, IReadOnlyList<YamlNode> roots)
     {
         Text = text;
         _main = roots.FirstOrDefault(root => root.TextAt("kind") is null);
-        _documents = [.. roots.Where(root => root.TextAt("kind") is not null)];
+        Documents = [.. roots.Where(root => root.TextAt("kind") is not null)];
+        _byKind = Documents.ToLookup(document => document.TextAt("kind"));
     }
 
     /// <summary>The config as submitted, including comments. Contains secrets.</summary>
@@ -31,7 +32,7 @@ internal sealed class NodeConfig
     /// <summary>The v1alpha1 document; null in a partial config.</summary>
     public YamlNode? Main => _main;
 
-    public IReadOnlyList<YamlNode> Documents => _documents;
+    public IReadOnlyList<YamlNode> Documents { get; }
 
     /// <summary>True if the config is complete enough for a node to leave maintenance mode.</summary>
     public bool IsComplete => _main is not null && MachineType is not null;
@@ -258,9 +259,9 @@ internal sealed class NodeConfig
 
     public bool KernelArgumentsFromImage => Install.FlagAt("grubUseUKICmdline");
 
-    public YamlNode? Document(string kind) => _documents.FirstOrDefault(document => document.TextAt("kind") == kind);
+    public YamlNode? Document(string kind) => _byKind[kind].FirstOrDefault();
 
-    public IEnumerable<YamlNode> DocumentsOf(string kind) => _documents.Where(document => document.TextAt("kind") == kind);
+    public IEnumerable<YamlNode> DocumentsOf(string kind) => _byKind[kind];
 
     /// <summary>
     /// Identifies the cluster of a node with this config, from the Talos CA and the join token that establish trust. Nodes with different

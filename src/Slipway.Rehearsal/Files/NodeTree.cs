@@ -15,14 +15,15 @@ internal static class NodeTree
     private static readonly string[] s_emptyFolders = ["/opt", "/sys/fs/bpf", "/sys/fs/cgroup", "/system", "/usr"];
 
     /// <summary>Returns the file contents by absolute path.</summary>
-    /// <param name="wanted">The requested file or folder. For a path in /proc, the many files of /sys are skipped.</param>
+    /// <param name="wanted">The requested file or folder. The many files of devices are rendered only if it may include them.</param>
     public static Dictionary<string, string> Render(RehearsedNode node, string wanted)
     {
         var files = new Dictionary<string, string>(StringComparer.Ordinal);
         ProcFiles.Add(node, files);
-        if (!wanted.StartsWith("/proc/", StringComparison.Ordinal))
+        SysFiles.AddFirmware(node, files);
+        if (wanted.Split('/') is not (["", "proc" or "run", ..] or ["", "sys", "firmware", ..]))
         {
-            SysFiles.Add(node, files);
+            SysFiles.AddDevices(node, files);
         }
 
         AddConfigFiles(node, files);

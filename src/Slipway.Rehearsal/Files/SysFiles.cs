@@ -10,10 +10,8 @@ namespace Slipway.Rehearsal.Files;
 /// <summary>Simulates /sys: the machine's devices, with the settings from its image and config.</summary>
 internal static class SysFiles
 {
-    public static void Add(RehearsedNode node, IDictionary<string, string> files)
+    public static void AddFirmware(RehearsedNode node, IDictionary<string, string> files)
     {
-        files["/sys/kernel/btf/vmlinux"] = "\n";
-        files["/sys/kernel/security/lockdown"] = Lockdown(node) + "\n";
         files["/sys/firmware/dmi/tables/DMI"] = WriteSmbiosTable(node.Info.Hardware);
         if (node.DefaultEntry is { } entry)
         {
@@ -21,7 +19,13 @@ internal static class SysFiles
             var value = string.Concat(entry.Select(letter => $"{letter}\0"));
             files["/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f"] = $"\u0007\0\0\0{value}\0\0";
         }
+    }
 
+    /// <summary>Adds the files outside /sys/firmware.</summary>
+    public static void AddDevices(RehearsedNode node, IDictionary<string, string> files)
+    {
+        files["/sys/kernel/btf/vmlinux"] = "\n";
+        files["/sys/kernel/security/lockdown"] = Lockdown(node) + "\n";
         Processors(node, files);
         NumaNodes(node.Info.Hardware, files);
         Hugepages(node, files);

@@ -18,6 +18,9 @@ internal sealed partial class TalosNode
     /// <summary>The last config that passed validation. Cached because a node nearly always reports the same config again.</summary>
     private Sensitive? _readable;
 
+    /// <summary>The last full observation of a node that had finished booting. Its image and processors stay until the next boot.</summary>
+    private NodeObservation? _booted;
+
     public async Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken)
     {
         // Each attempt at an unreachable address costs a timeout, so try the DHCP address first if the machine was last seen there.
@@ -169,12 +172,19 @@ internal sealed partial class TalosNode
         var facts = new NodeResources(new ResourceState(connection));
         // Read the version first, which also shows whether the node responds.
         var version = await VersionAsync(connection, facts, cancellationToken);
+        connection.Talos = version;
+        // Read the boot's id before its stage, so that the stage cannot belong to an earlier boot.
+        var bootId =
+            depth == ObservationDepth.Full && !connection.IsMaintenance
+                ? await new LifecycleApi(connection).BootIdAsync(cancellationToken)
+                : null;
         var status = await facts.StatusAsync(cancellationToken);
         var seen = new NodeObservation
         {
             Name = connection.Target.Name,
             Mode = connection.IsMaintenance ? NodeMode.Maintenance : NodeMode.Configured,
             Talos = version,
+            BootId = bootId,
             Stage = status?.Stage ?? NodeStage.Unknown,
             Ready = status?.Ready ?? false,
             Unmet = status?.Unmet ?? [],
@@ -191,8 +201,9 @@ internal sealed partial class TalosNode
         CancellationToken cancellationToken
     )
     {
+        var earlier = seen.BootId is not null && _booted is { } booted && booted.BootId == seen.BootId ? booted : null;
         var system = facts.SystemAsync(cancellationToken);
-        var processors = facts.ProcessorsAsync(cancellationToken);
+        var processors = earlier is null ? facts.ProcessorsAsync(cancellationToken) : Task.FromResult((earlier.Threads, earlier.Cores));
         var links = facts.LinksAsync(cancellationToken);
         var addresses = facts.AddressesAsync(cancellationToken);
         var disks = new HardwareApi(connection).DisksAsync(cancellationToken);
@@ -235,12 +246,16 @@ internal sealed partial class TalosNode
             return seen.Disks.Any(disk => disk.IsSystemDisk) ? seen with { Boot = running } : seen with { BootMedium = running };
         }
 
-        return await AddConfiguredFactsAsync(seen, connection, facts, cancellationToken);
+        seen = await AddConfiguredFactsAsync(seen, earlier?.Boot, connection, facts, cancellationToken);
+        _booted = seen.Stage == NodeStage.Running ? seen : null;
+        return seen;
     }
 
     /// <summary>Adds the facts that a node in maintenance mode does not have.</summary>
+    /// <param name="image">What was read earlier in this boot; null to read it now.</param>
     private async Task<NodeObservation> AddConfiguredFactsAsync(
         NodeObservation seen,
+        BootObservation? image,
         TalosConnection connection,
         NodeResources facts,
         CancellationToken cancellationToken
@@ -250,19 +265,18 @@ internal sealed partial class TalosNode
         var hostname = facts.HostnameAsync(cancellationToken);
         var config = facts.ConfigAsync(cancellationToken);
         var active = facts.ActiveConfigAsync(cancellationToken);
-        var boot = new LifecycleApi(connection).BootIdAsync(cancellationToken);
         var member = facts.EtcdMemberIdAsync(cancellationToken);
         var time = facts.TimeSyncedAsync(cancellationToken);
         var install = facts.InstallFailureAsync(cancellationToken);
-        var booted = new BootFacts(connection).ReadAsync(cancellationToken);
-        await Task.WhenAll(type, hostname, config, active, boot, member, time, install, booted);
+        var boot = new BootFacts(connection);
+        var booted = image is null ? boot.ReadAsync(cancellationToken) : boot.RefreshAsync(image, cancellationToken);
+        await Task.WhenAll(type, hostname, config, active, member, time, install, booted);
         seen = seen with
         {
             MachineType = await type,
             Hostname = await hostname,
             Config = Checked(connection, await config),
             ActiveConfig = (await active)?.Reveal() == (await config)?.Reveal() ? null : Checked(connection, await active),
-            BootId = await boot,
             EtcdMemberId = await member,
             TimeSynced = await time,
             InstallFailure = await install,

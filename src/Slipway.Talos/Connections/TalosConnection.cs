@@ -3,6 +3,7 @@ using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Slipway.Core.Ports;
 using Slipway.Core.Proxies;
+using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Talos.Connections;
 
@@ -71,6 +72,9 @@ public sealed class TalosConnection : IDisposable
     }
 
     public TalosTarget Target { get; }
+
+    /// <summary>The Talos version that the node reported when it was last observed; null if it is unknown.</summary>
+    internal ReleaseVersion? Talos { get; set; }
 
     /// <summary>True for connections without a client certificate, to nodes in maintenance mode.</summary>
     public bool IsMaintenance { get; }

@@ -32,14 +32,26 @@ public sealed class BootFacts(TalosConnection connection)
 
     private readonly ResourceState _state = new(connection);
 
-    public async Task<BootObservation> ReadAsync(CancellationToken cancellationToken)
+    public async Task<BootObservation> ReadAsync(CancellationToken cancellationToken) =>
+        await RefreshAsync(await ReadImageAsync(cancellationToken), cancellationToken);
+
+    /// <summary>Reads the facts that can change while the node keeps running.</summary>
+    internal async Task<BootObservation> RefreshAsync(BootObservation boot, CancellationToken cancellationToken)
+    {
+        var install = _state.FindAsync(CosiKinds.UnattendedInstallStatus, cancellationToken);
+        var defaultEntry = ReadDefaultEntryAsync(boot, cancellationToken);
+        await Task.WhenAll(install, defaultEntry);
+        return boot with { Installing = IsInstalling(await install), DefaultEntry = await defaultEntry };
+    }
+
+    /// <summary>Reads the facts that only a reboot changes.</summary>
+    private async Task<BootObservation> ReadImageAsync(CancellationToken cancellationToken)
     {
         var extensions = _state.ListAsync(CosiKinds.ExtensionStatus, cancellationToken);
         var security = _state.FindAsync(CosiKinds.SecurityState, cancellationToken);
         var cmdline = CmdlineAsync(cancellationToken);
-        var install = _state.FindAsync(CosiKinds.UnattendedInstallStatus, cancellationToken);
         var entry = _state.FindAsync(CosiKinds.BootedEntry, cancellationToken);
-        await Task.WhenAll(extensions, security, cmdline, install, entry);
+        await Task.WhenAll(extensions, security, cmdline, entry);
         var schematic = (await extensions).FirstOrDefault(found => Name(found) == SchematicName);
         // An unconfigured Talos 1.10 machine does not report its command line, so read the platform from its metadata.
         var metadata = await cmdline is null ? await _state.FindAsync(CosiKinds.PlatformMetadata, cancellationToken) : null;
@@ -47,7 +59,6 @@ public sealed class BootFacts(TalosConnection connection)
         {
             Cmdline = await cmdline,
             Platform = metadata?.Text("platform"),
-            Installing = IsInstalling(await install),
             Uki = (await security)?.Flag("bootedWithUKI"),
             SecureBoot = (await security)?.Flag("secureBoot") == true,
             Entry = (await entry)?.Text("bootedEntry") is { Length: > 0 } name ? name : null,
@@ -60,11 +71,7 @@ public sealed class BootFacts(TalosConnection connection)
                     .Select(found => new InstalledExtension(Name(found), found.Text("metadata", "version") ?? "")),
             ],
         };
-        return boot with
-        {
-            FirmwareArguments = await ReadFirmwareArgumentsAsync(boot, cancellationToken),
-            DefaultEntry = await ReadDefaultEntryAsync(boot, cancellationToken),
-        };
+        return boot with { FirmwareArguments = await ReadFirmwareArgumentsAsync(boot, cancellationToken) };
     }
 
     /// <summary>

@@ -16,11 +16,11 @@ public static class CosiKinds
     public static CosiKind Version { get; } = new("runtime", "Versions.runtime.talos.dev", "version");
 
     /// <summary>The id of the current boot. Since Talos 1.14.</summary>
-    public static CosiKind BootId { get; } = new("runtime", "BootIDs.runtime.talos.dev", "boot-id");
+    public static CosiKind BootId { get; } = new("runtime", "BootIDs.runtime.talos.dev", "boot-id") { SinceMinor = 14 };
 
     /// <summary>The status of the installation to disk. Since Talos 1.14.</summary>
     public static CosiKind UnattendedInstallStatus { get; } =
-        new("runtime", "UnattendedInstallStatuses.runtime.talos.dev", "unattended-install");
+        new("runtime", "UnattendedInstallStatuses.runtime.talos.dev", "unattended-install") { SinceMinor = 14 };
 
     /// <summary>The META key 0x0a, which holds the network configuration. It is also readable in maintenance mode.</summary>
     internal static CosiKind NetworkKey { get; } = new("runtime", "MetaKeys.runtime.talos.dev", "0x0a");
@@ -114,4 +114,8 @@ public static class CosiKinds
 /// A resource type and its namespace. Both must be exact, because the server supports neither aliases nor a default namespace.
 /// </summary>
 /// <param name="SingletonId">The id of the only resource, where there is just one.</param>
-public sealed record CosiKind(string Namespace, string Type, string? SingletonId = null);
+public sealed record CosiKind(string Namespace, string Type, string? SingletonId = null)
+{
+    /// <summary>The first minor version of Talos 1 that has this type, where an older node would be asked for it often.</summary>
+    internal int SinceMinor { get; init; }
+}

@@ -31,6 +31,11 @@ public sealed class ResourceState(TalosConnection connection)
     /// </summary>
     public async Task<CosiResource?> FindAsync(CosiKind kind, string id, CancellationToken cancellationToken)
     {
+        if (connection.Talos?.IsAtLeast(1, kind.SinceMinor) == false)
+        {
+            return null;
+        }
+
         try
         {
             return await GetAsync(kind, id, cancellationToken);

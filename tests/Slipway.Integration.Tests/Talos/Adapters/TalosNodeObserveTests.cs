@@ -56,15 +56,39 @@ public sealed class TalosNodeObserveTests
         Assert.Equal(["10.0.0.11/24"], link.Addresses);
     }
 
+    [Fact]
+    public async Task The_image_is_read_again_only_while_the_node_boots_and_after_a_reboot()
+    {
+        var node = Complete(ScriptedNode.Configured())
+            .With(CosiKinds.BootId, "bootID: first")
+            .With(CosiKinds.MachineStatus, "stage: booting");
+        node.Version = "v1.14.0";
+        await using var server = await FakeTalosServer.StartAsync(node);
+        await using var fleet = new FleetOf(server.Port);
+
+        Assert.Equal("early", await ObserveWithAsync("early"));
+        node.With(CosiKinds.MachineStatus, Running);
+        Assert.Equal("complete", await ObserveWithAsync("complete"));
+        Assert.Equal("complete", await ObserveWithAsync("not read"));
+        node.With(CosiKinds.BootId, "bootID: second");
+        Assert.Equal("upgraded", await ObserveWithAsync("upgraded"));
+
+        async Task<string?> ObserveWithAsync(string cmdline)
+        {
+            node.With(CosiKinds.KernelCmdline, $"cmdline: {cmdline}");
+            return (await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel)).Boot?.Cmdline;
+        }
+    }
+
     [Theory]
     [InlineData("phase: failed\nerror: no space left on device\n", "no space left on device")]
     [InlineData("error: no disk matched the selector\n", "no disk matched the selector")]
     [InlineData("phase: installing\n", null)]
     public async Task What_keeps_an_install_from_its_end_is_told_in_every_phase(string yaml, string? problem)
     {
-        await using var server = await FakeTalosServer.StartAsync(
-            Complete(ScriptedNode.Configured()).With(CosiKinds.UnattendedInstallStatus, yaml)
-        );
+        var node = Complete(ScriptedNode.Configured()).With(CosiKinds.UnattendedInstallStatus, yaml);
+        node.Version = "v1.14.0";
+        await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
 
         Assert.Equal(problem, (await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel)).InstallFailure);
@@ -76,6 +100,7 @@ public sealed class TalosNodeObserveTests
         var node = Complete(ScriptedNode.Configured())
             .With(CosiKinds.SecurityState, "secureBoot: false\n")
             .With(CosiKinds.UnattendedInstallStatus, "image: installer:v1.14.0\n");
+        node.Version = "v1.14.0";
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var fleet = new FleetOf(server.Port);
 
