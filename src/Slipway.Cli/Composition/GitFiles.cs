@@ -2,7 +2,9 @@ using System.ComponentModel;
 using System.Text;
 using CliWrap;
 using CliWrap.Buffered;
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Composition;
 
@@ -49,6 +51,22 @@ internal static class GitFiles
         }
 
         return states;
+    }
+
+    /// <summary>Checks the files that are about to get secrets. No ignore rule applies to a file that Git tracks.</summary>
+    /// <exception cref="SlipwayException">LocalState: Git tracks one of the files.</exception>
+    public static async Task ThrowIfTrackedAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
+    {
+        var states = await FindStatesAsync(paths, cancellationToken);
+        if (states.Keys.Where(path => states[path] == GitState.Tracked).ToList() is [var first, ..] tracked)
+        {
+            var folder = Path.GetDirectoryName(first)!;
+            var names = string.Join(' ', tracked.Select(path => ShellText.Quote(Path.GetRelativePath(folder, path))));
+            throw new SlipwayException(FailureReason.LocalState, $"{first} would hold secrets, and Git tracks it")
+            {
+                Hint = $"choose another path, or run: git -C {ShellText.Quote(folder)} rm --cached {names}",
+            };
+        }
     }
 
     /// <summary>Reads the staged version of a file. Returns null if git fails.</summary>

@@ -45,7 +45,7 @@ public static class MachineConfigText
     }
 
     /// <inheritdoc cref="ReadShared(string)"/>
-    internal static IReadOnlyList<ConfigDocument> ReadShared(string file, string text, List<Diagnostic> findings)
+    private static IReadOnlyList<ConfigDocument> ReadShared(string file, string text, List<Diagnostic> findings)
     {
         if (s_shared.Find(text) is { } shared)
         {

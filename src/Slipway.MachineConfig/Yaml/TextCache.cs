@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
-/// Keeps what was derived from a few recently read texts. The values contain secrets, so an entry lives no longer than its text.
+/// Keeps what was derived from a few recently read texts. It finds the same string object only, not an equal one. The values contain
+/// secrets, so an entry lives no longer than its text.
 /// </summary>
 internal sealed class TextCache<T>
     where T : class

@@ -346,10 +346,20 @@ internal sealed partial class TalosNode
     /// </summary>
     private Sensitive? Checked(TalosConnection connection, Sensitive? config)
     {
-        if (config is null || config.Reveal() == _readable?.Reveal() || ReportedConfig.Problem(config.Reveal()) is not { } problem)
+        if (config is null)
         {
-            _readable = config ?? _readable;
-            return config;
+            return null;
+        }
+
+        // Return the same object for the same text, because the planners keep what they have parsed with that object.
+        if (_readable is { } known && known.Reveal() == config.Reveal())
+        {
+            return known;
+        }
+
+        if (ReportedConfig.Problem(config.Reveal()) is not { } problem)
+        {
+            return _readable = config;
         }
 
         throw new SlipwayException(FailureReason.UntrustedPeer, $"{connection.Target}: its machine config cannot be read: {problem}")

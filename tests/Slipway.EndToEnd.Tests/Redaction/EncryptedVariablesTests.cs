@@ -102,7 +102,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         }
 
         // Halfway through a rotation, only the cluster has the previous value.
-        await WriteVariablesAsync(new Dictionary<string, string>(_values) { ["site"] = "LEAKrotated" });
+        await WriteVariablesAsync(new Dictionary<string, string>(_values) { ["site"] = $"{_values["site"]}rotated" });
         await RunAsync("support --to rotating.tar.gz", ExitCodes.Ok);
         await WriteVariablesAsync(_values);
 

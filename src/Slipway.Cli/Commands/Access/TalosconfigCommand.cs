@@ -84,7 +84,8 @@ internal sealed class TalosconfigCommand : SlipwayCommand
             context.Get(_life) ?? ClusterSession.OperatorIdentity,
             context.Environment.Time.GetUtcNow()
         );
-        return _file.Write(context, OperatorTalosconfig.Write(session.Spec, secrets.Os, identity.Pair, context.Get(_context)));
+        var talosconfig = OperatorTalosconfig.Write(session.Spec, secrets.Os, identity.Pair, context.Get(_context));
+        return await _file.WriteAsync(context, talosconfig, cancellationToken);
     }
 
     /// <summary>Parses and validates the roles. Returns null if the option was not given.</summary>

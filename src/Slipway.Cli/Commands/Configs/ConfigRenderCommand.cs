@@ -72,7 +72,12 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
         var configs = nodes.Select(node => Render(session, node, reveal)).ToList();
         if (context.Get(_folder) is { } folder)
         {
-            Write(context, context.FullPath(folder), configs, reveal);
+            // Node names are DNS labels, so each path stays inside the folder.
+            var files = configs
+                .Select(config => config with { Path = Path.Combine(context.FullPath(folder), $"{config.Node}.yaml") })
+                .ToList();
+            await GitFiles.ThrowIfTrackedAsync(reveal ? files.Select(file => file.Path!) : [], cancellationToken);
+            Write(context, files, reveal);
         }
         else
         {
@@ -94,19 +99,11 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
         );
     }
 
-    private static void Write(CommandContext context, string folder, IReadOnlyList<RenderedConfig> configs, bool reveal)
+    private static void Write(CommandContext context, List<RenderedConfig> files, bool reveal)
     {
-        var written = new List<RenderedConfig>();
-        foreach (var config in configs)
-        {
-            // Node names are DNS labels, so the path stays inside the folder.
-            var path = Path.Combine(folder, $"{config.Node}.yaml");
-            Action<string, Sensitive> write = reveal ? SecretFiles.Replace : (to, text) => PrivateFiles.Write(to, text.Reveal());
-            write(path, new Sensitive(config.Config!));
-
-            written.Add(config with { Path = path, Config = null });
-        }
-
+        Action<string, Sensitive> write = reveal ? SecretFiles.Replace : (to, text) => PrivateFiles.Write(to, text.Reveal());
+        files.ForEach(file => write(file.Path!, new Sensitive(file.Config!)));
+        var written = files.ConvertAll(file => file with { Config = null });
         var masked = reveal ? "" : ", secrets masked";
         var lines = written.Select(config => $"{config.Path}: {config.Role}, Talos {config.Talos}, mode 0600{masked}");
         context.Output.Write("RenderedConfigs", new Rendering(written), lines);

@@ -1,7 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Preparing;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Refusals;
@@ -45,7 +44,10 @@ internal static class SpecErrorRefusals
     public static void ThrowIfInConfigs(DesiredState desired, IReadOnlyList<NodeSpec> nodes)
     {
         var errors = desired.Faults.Where(fault => fault.Stops == FaultScope.Configs && nodes.Any(node => IsIn(fault, desired, node.Name)));
-        SpecFolder.ThrowIfErrors([.. errors]);
+        if (errors.ToList() is [_, ..] found)
+        {
+            throw new BadInputException(found);
+        }
     }
 
     private static IEnumerable<Diagnostic> FindConcerned(DesiredState desired, ObservedState observed)

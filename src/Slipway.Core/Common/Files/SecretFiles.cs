@@ -93,14 +93,14 @@ public static class SecretFiles
     }
 
     /// <summary>Creates the directory of a file that will hold secrets, and keeps that file out of Git.</summary>
-    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> if Git would stage the file.</exception>
+    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> if the file cannot be added to a .gitignore.</exception>
     internal static void Prepare(string path)
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
         GitIgnore.Add(path, isPrefix: false);
         if (GitIgnore.IsMissing(path))
         {
-            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Git would stage it")
+            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Slipway cannot keep it out of Git")
             {
                 Expected = "a .gitignore next to it that Slipway can add to",
                 Found = "a shared directory, or a .gitignore that is a link",

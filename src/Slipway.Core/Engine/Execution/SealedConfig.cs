@@ -16,38 +16,31 @@ internal static class SealedConfig
 
     private const string InRun = $"{FileJournal.FormerFolder}/{FormerFiles.Configs}";
 
-    public static Sensitive Seal(DesiredState desired, string node, Sensitive config) =>
-        desired.HasEncryptedFiles && !IsSealed(config.Reveal())
-            ? new(Header + Convert.ToBase64String(SealedFiles.For(desired).Seal(node, [new(node, config.Reveal(), default)])))
-            : config;
+    /// <param name="name">The node of a config, or the name of another file.</param>
+    public static Sensitive Seal(DesiredState desired, string name, Sensitive plain) =>
+        desired.HasEncryptedFiles && !IsSealed(plain.Reveal())
+            ? new(Header + Convert.ToBase64String(SealedFiles.For(desired).Seal(name, [new(name, plain.Reveal(), default)])))
+            : plain;
 
     /// <summary>Encrypts a file from a run of another state directory, if the file may contain secrets.</summary>
-    public static SealedFile Seal(DesiredState desired, SealedFile file)
-    {
-        var name = (Path.GetDirectoryName(file.Name), Path.GetFileName(file.Name)) switch
-        {
-            (InRun, var config) => Path.GetFileNameWithoutExtension(config),
-            (FileJournal.FormerFolder, FormerFiles.Release or FormerFiles.Validators) => Path.GetFileName(file.Name),
-            _ => null,
-        };
-        return name is null ? file : file with { Text = Seal(desired, name, new(file.Text)).Reveal() };
-    }
+    public static SealedFile Seal(DesiredState desired, SealedFile file) =>
+        FindName(file.Name) is { } name ? file with { Text = Seal(desired, name, new(file.Text)).Reveal() } : file;
 
     /// <summary>
-    /// Encrypts the configs that runs stored before the secrets were moved to SOPS. The caller must hold the state directory's lock.
+    /// Encrypts the files that runs stored before the secrets were moved to SOPS. The caller must hold the state directory's lock.
     /// </summary>
     public static void SealEarlier(DesiredState desired, StateFolder folder)
     {
-        foreach (var path in desired.HasEncryptedFiles ? ListPlain(folder) : [])
+        foreach (var path in desired.HasEncryptedFiles ? ListPlainFiles(folder) : [])
         {
             try
             {
-                var config = RegularFile.ReadText(path);
+                var text = RegularFile.ReadText(path);
                 // Encrypt only configs with the current CA. If the secrets were overwritten by mistake, a config with another CA is the
                 // last copy of the cluster's keys.
-                if (config.Contains(SecretsYaml.Encode(desired.TalosCa), StringComparison.Ordinal))
+                if (!IsConfig(path) || text.Contains(SecretsYaml.Encode(desired.TalosCa), StringComparison.Ordinal))
                 {
-                    PrivateFiles.Write(path, Seal(desired, Path.GetFileNameWithoutExtension(path), new(config)).Reveal());
+                    PrivateFiles.Write(path, Seal(desired, FindName(path)!, new(text)).Reveal());
                 }
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or SlipwayException)
@@ -58,11 +51,13 @@ internal static class SealedConfig
     }
 
     /// <summary>Lists the previous configs of all runs that are unencrypted or cannot be read.</summary>
-    public static List<string> ListPlain(StateFolder folder)
+    public static List<string> ListPlain(StateFolder folder) => [.. ListPlainFiles(folder).Where(IsConfig)];
+
+    private static List<string> ListPlainFiles(StateFolder folder)
     {
         var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 };
         var files = Directory.Exists(folder.Runs) ? Directory.EnumerateFiles(folder.Runs, "*", everywhere) : [];
-        return [.. files.Where(path => Path.GetDirectoryName(path)!.EndsWith(InRun, StringComparison.Ordinal) && IsPlain(path))];
+        return [.. files.Where(path => FindName(path) is not null && IsPlain(path))];
 
         static bool IsPlain(string path)
         {
@@ -77,9 +72,9 @@ internal static class SealedConfig
         }
     }
 
-    /// <summary>Decrypts a stored config. An unencrypted config is returned unchanged.</summary>
+    /// <summary>Decrypts a stored file. An unencrypted file is returned unchanged.</summary>
     /// <exception cref="SlipwayException">The file is damaged, or the secrets have changed.</exception>
-    public static Sensitive Open(DesiredState desired, string node, Sensitive kept)
+    public static Sensitive Open(DesiredState desired, string name, Sensitive kept)
     {
         if (!IsSealed(kept.Reveal()))
         {
@@ -87,13 +82,24 @@ internal static class SealedConfig
         }
 
         var text = kept.Reveal()[Header.Length..];
-        return Base64.IsValid(text) && SealedFiles.For(desired).Open(node, Convert.FromBase64String(text)) is [var config]
-            ? new(config.Text)
-            : throw new SlipwayException(FailureReason.LocalState, $"the previous config of {node} is damaged, or belongs to other secrets")
+        return Base64.IsValid(text) && SealedFiles.For(desired).Open(name, Convert.FromBase64String(text)) is [var file]
+            ? new(file.Text)
+            : throw new SlipwayException(FailureReason.LocalState, $"the stored copy of {name} is damaged, or belongs to other secrets")
             {
                 Hint = "undo the change in the spec, and run 'slipway up'",
             };
     }
 
     public static bool IsSealed(string text) => text.StartsWith(Header, StringComparison.Ordinal);
+
+    private static bool IsConfig(string path) => Path.GetDirectoryName(path)!.EndsWith(InRun, StringComparison.Ordinal);
+
+    /// <summary>Returns the name under which a run's file is encrypted; null for a file that holds no secrets.</summary>
+    private static string? FindName(string path) =>
+        path.Split('/') switch
+        {
+            [.., FileJournal.FormerFolder, FormerFiles.Configs, var config] => Path.GetFileNameWithoutExtension(config),
+            [.., FileJournal.FormerFolder, (FormerFiles.Release or FormerFiles.Validators) and var name] => name,
+            _ => null,
+        };
 }

@@ -231,12 +231,13 @@ public sealed class EffectGuardTests : RunTestBase
     }
 
     [Fact]
-    public async Task A_run_encrypts_the_plain_configs_of_earlier_runs()
+    public async Task A_run_encrypts_the_plain_configs_and_Helm_values_of_earlier_runs()
     {
         var config = new Sensitive($"ca: {Convert.ToBase64String("talos ca"u8)}");
         using (var earlier = FileJournal.Start(Fake.Folder, Fake.Time))
         {
             Fake.Context(earlier).Effects.KeepFormer("configs/cp1.yaml", config);
+            Fake.Context(earlier).Effects.KeepFormer(FormerFiles.Release, new("hunter2"));
         }
 
         Assert.Single(SealedConfig.ListPlain(Fake.Folder));
@@ -245,6 +246,7 @@ public sealed class EffectGuardTests : RunTestBase
         await RunAsync(Fake.Operations(), Propose(s_reboot));
 
         Assert.Empty(SealedConfig.ListPlain(Fake.Folder));
+        Assert.DoesNotContain("hunter2", ReadRuns());
     }
 
     [Fact]

@@ -14,6 +14,8 @@ namespace Slipway.Core.Tests.Operations.NodeLifecycle;
 /// <summary>The cluster changes between two phases of a departure, and the next phase must notice.</summary>
 public sealed class DepartureStepsTests : RunTestBase
 {
+    private RunContext _run = null!;
+
     private FakeNode Leaving => Fake.Nodes["cp3"];
 
     [Theory]
@@ -196,6 +198,9 @@ public sealed class DepartureStepsTests : RunTestBase
         );
 
         Assert.Equal(["cp3"], new ResetFile(Fake.Folder).FindUnfinished(Fake.Time.GetUtcNow()));
+        // Only this run may trust the blank machine without a fingerprint.
+        LocalFacts.For(_run).Observe();
+        Assert.Equal(["cp3"], _run.Facts.Local.WipedByThisRun);
     }
 
     [Fact]
@@ -223,7 +228,8 @@ public sealed class DepartureStepsTests : RunTestBase
         var phases = new LeavingRun([departure], GoesOn: false).CreatePhases(Fake.Desired.Spec, Fake.Desired.Spec).All.ToList();
         phases.Insert(phases.FindIndex(phase => phase.Id == beforePhase), new("change", "Change", null, _ => new ChangePhase(change)));
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
-        return await Assert.ThrowsAsync<SlipwayException>(() => new Runner(Fake.Context(journal), new([.. phases])).RunAsync(Cancel));
+        _run = Fake.Context(journal);
+        return await Assert.ThrowsAsync<SlipwayException>(() => new Runner(_run, new([.. phases])).RunAsync(Cancel));
     }
 
     private sealed class ChangePhase(Action change) : Phase

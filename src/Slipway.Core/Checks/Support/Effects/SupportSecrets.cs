@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Support.Effects;
@@ -29,16 +30,18 @@ internal static class SupportSecrets
         try
         {
             var release = await cluster.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
-            var installed = ValuesYaml.Write(release?.Values ?? []);
-            var wanted = desired.CiliumValues.ToJsonString();
-            return OperatorFiles
-                .FindHidden(installed, ConfigRedactor.RedactOther(installed))
-                .Where(value => !wanted.Contains(value.Reveal(), StringComparison.Ordinal));
+            return FindInValues(release?.Values ?? []).Except(FindInValues(desired.CiliumValues));
         }
         catch (SlipwayException)
         {
             // The bundle is needed most when Kubernetes does not respond, and then has none of its objects.
             return [];
         }
+    }
+
+    private static IReadOnlyList<Sensitive> FindInValues(JsonObject values)
+    {
+        var yaml = ValuesYaml.Write(values);
+        return OperatorFiles.FindHidden(yaml, ConfigRedactor.RedactOther(yaml));
     }
 }

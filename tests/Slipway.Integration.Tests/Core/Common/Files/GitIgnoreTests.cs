@@ -36,9 +36,28 @@ public sealed class GitIgnoreTests : IDisposable
             File.CreateSymbolicLink(_folder.At(".gitignore"), _folder.At("cluster.yaml"));
         }
 
-        Assert.Contains("Git would stage it", await WriteKubeconfigAsync(mode, ExitCodes.Failure), StringComparison.Ordinal);
+        Assert.Contains("cannot keep it out of Git", await WriteKubeconfigAsync(mode, ExitCodes.Failure), StringComparison.Ordinal);
         Assert.False(File.Exists(_folder.At("admin.conf")));
         Assert.Equal(CommandFolder.Spec, _folder.Read("cluster.yaml"));
+    }
+
+    [Theory]
+    [InlineData("admin.conf", "kubeconfig admin.conf --force")]
+    [InlineData("val-1.yaml", "config render --node val-1 --show-secrets --output-dir .")]
+    public async Task Keys_do_not_replace_a_file_that_git_tracks(string file, string command)
+    {
+        await GitAsync("init", "-q");
+        await File.WriteAllTextAsync(_folder.At(file), "masked", TestContext.Current.CancellationToken);
+        await GitAsync("add", file);
+
+        var refused = await _folder.Run(command.Split(' '));
+
+        Assert.Contains($"git -C {_folder.Path} rm --cached {file}", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("masked", _folder.Read(file));
+
+        await GitAsync("rm", "--cached", file);
+        Assert.Equal(ExitCodes.Ok, (await _folder.Run(command.Split(' '))).ExitCode);
+        Assert.DoesNotContain(file, await GitAsync("status", "--porcelain"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -51,7 +70,7 @@ public sealed class GitIgnoreTests : IDisposable
             SnapshotFile.SaveAsync(_ => Task.CompletedTask, isCopy: false, _folder.At("etcd.db"), replace: false, CancellationToken.None)
         );
 
-        Assert.Contains("Git would stage it", error.Message, StringComparison.Ordinal);
+        Assert.Contains("cannot keep it out of Git", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
