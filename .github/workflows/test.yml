@@ -58,3 +58,4 @@ jobs:
         env:
           # Files that other projects published are no part of the repository.
           SLIPWAY_MAY_LACK: vectors
+          SLIPWAY_SWEEP_THIRD: all

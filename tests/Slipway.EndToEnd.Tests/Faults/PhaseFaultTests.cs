@@ -12,16 +12,16 @@ public abstract class PhaseFaultTests
     /// Whatever the engine's list says: a phase that is added is struck too, or its test fails for want of an expectation. A fault at
     /// the start of an idle phase is the same run as one at the start of the next phase.
     /// </summary>
-    public static TheoryData<string> Phases => [.. Busy];
+    public static TheoryData<string> Phases => [.. Sweep.Select(Busy)];
 
     /// <summary>For a fault of a node's Talos API alone: in a phase of Kubernetes it gives the same run as in the last phase.</summary>
-    public static TheoryData<string> TalosPhases => [.. Busy.Except(IdlePhaseTests.OfKubernetes)];
+    public static TheoryData<string> TalosPhases => [.. Sweep.Select(Busy.Except(IdlePhaseTests.OfKubernetes))];
 
     private protected static IEnumerable<string> Busy => Runner.PhaseIds.Except(IdlePhaseTests.Idle);
 
     /// <summary>Deals phases out to runs, so that the run recovers between two strikes. Each row has the phases of one run.</summary>
     private protected static TheoryData<string> Deal(IEnumerable<string> phases, int runs) =>
-        [.. phases.Index().GroupBy(phase => phase.Index % runs, phase => phase.Item).Select(run => string.Join(' ', run))];
+        [.. Sweep.Select(phases.Index().GroupBy(phase => phase.Index % runs, phase => phase.Item)).Select(run => string.Join(' ', run))];
 
     /// <param name="phases">One, or several with spaces between them.</param>
     private protected static async Task<RehearsedRun> StrikeAsync(string fault, string phases)
@@ -129,7 +129,7 @@ public sealed class ApiAwayByPhaseTests : PhaseFaultTests
     /// </summary>
     private static readonly string[] s_phases = [.. Busy.Where(phase => !IsBefore(phase, PhaseIds.ControlPlane))];
 
-    public static TheoryData<string> ApiPhases { get; } = [.. s_phases];
+    public static TheoryData<string> ApiPhases { get; } = [.. Sweep.Select(s_phases)];
 
     public static TheoryData<string> Runs { get; } = Deal(s_phases, runs: 3);
 

@@ -40,7 +40,7 @@ public sealed class KillAfterEveryEffectTests
 
         var failures = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(
-            crashes,
+            Sweep.Select(crashes),
             // Each round mostly waits. With fewer at a time, this test runs on alone after all others have ended.
             new ParallelOptions { MaxDegreeOfParallelism = 5, CancellationToken = cancellationToken },
             async (crash, token) =>

@@ -27,7 +27,7 @@ public sealed class KillInKubernetesUpgradeTests
         // API server, managers, and the kubelets of both nodes.
         Assert.True(effects >= 4, $"only {effects} effects");
 
-        foreach (var crash in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
+        foreach (var crash in Sweep.Select(Enumerable.Range(1, effects)).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await WantAnotherAsync(lab, cancellationToken);
             var killed = await lab.UpAsync(crash);

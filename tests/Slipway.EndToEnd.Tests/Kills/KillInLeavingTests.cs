@@ -117,7 +117,7 @@ public sealed class KillInLeavingTests
         Assert.True(whole.ExitCode == 0, whole.Error);
         var effects = JournalReader.Last(new StateFolder(Path.Combine(lab.Folder, ".slipway", "rehearsal")))!.Effects;
         Assert.True(effects >= least, $"only {effects} effects");
-        foreach (var crash in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
+        foreach (var crash in Sweep.Select(Enumerable.Range(1, effects)).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await restore();
             var (wiped, line) = (lab.Count(LedgerKind.Reset), Complete(command(crash.Effect)));

@@ -31,7 +31,7 @@ public sealed class KillInUpgradeTests
         var effects = await CountEffectsAsync(lab, cancellationToken);
 
         var failures = new List<string>();
-        foreach (var effect in Enumerable.Range(1, effects).Where(effect => int.IsEvenInteger(effect) == even))
+        foreach (var effect in Sweep.Select(Enumerable.Range(1, effects)).Where(effect => int.IsEvenInteger(effect) == even))
         {
             var crash = new CrashPoint(CrashStage.Effected, effect);
             if (await DieAndGoOnAsync(lab, crash, cancellationToken) is { } failure)

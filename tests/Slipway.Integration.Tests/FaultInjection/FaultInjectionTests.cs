@@ -20,17 +20,23 @@ public abstract class FaultInjectionTests
         Assert.True(run.ExitStatus.ExitCode == 0, run.StandardOutput + run.StandardError);
         Assert.Contains(expected, run.StandardOutput, StringComparison.Ordinal);
     }
+
+    private protected static Task PlaySweepAsync(string options, string seeds)
+    {
+        var selected = Sweep.Select(seeds.Split(' '));
+        return PlayAsync($"{options} {string.Join(' ', selected)}", $"{selected.Count} seeds, 0 failed");
+    }
 }
 
 [Trait("Runs", "idly")]
 public sealed class OperationFaultInjectionTests : FaultInjectionTests
 {
     /// <summary>These play the operations that succeed in none of the first 32. A longer sweep names a seed for each.</summary>
-    private const string RareOperations = "37 45 65 71 85 137 171";
+    private const string RareOperations = "37 45 65 71 85 137 171 195 466 703 790";
 
     [Fact]
     public Task Nothing_is_hit_that_the_plan_did_not_name_and_the_advice_leads_back_to_a_healthy_cluster() =>
-        PlayAsync($"--seeds 32 --and {RareOperations}", "39 seeds, 0 failed");
+        PlayAsync($"--seeds 32 --and {RareOperations}", "43 seeds, 0 failed");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]
@@ -42,12 +48,12 @@ public sealed class RecoveryFaultInjectionTests : FaultInjectionTests
 {
     /// <summary>One seed for each cause of a failed recovery that <see cref="OperationFaultInjectionTests"/> does not cover.</summary>
     private const string FailedBefore =
-        "64 69 77 78 79 183 203 214 222 247 261 275 290 314 330 341 394 403 426 465 466 491 523 541 "
-        + "546 569 631 703 727 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
-        + "61 82 103 110 195 258 386 397 425 475 767 790 957 831 1083 1115 1181 1305 1361 1475 1642 1713";
+        "64 69 77 78 79 183 203 214 222 247 261 275 290 314 330 341 394 403 426 465 491 523 541 "
+        + "546 569 631 727 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
+        + "61 82 103 110 258 386 397 425 475 767 957 831 1083 1115 1181 1305 1361 1475 1642 1713";
 
     [Fact]
-    public Task The_advice_leads_back_to_a_healthy_cluster_after_rare_faults() => PlayAsync($"--only {FailedBefore}", "63 seeds, 0 failed");
+    public Task The_advice_leads_back_to_a_healthy_cluster_after_rare_faults() => PlaySweepAsync("--only", FailedBefore);
 }
 
 [Trait("Runs", "idly")]
@@ -58,7 +64,10 @@ public sealed class PairFaultInjectionTests : FaultInjectionTests
 
     [Fact]
     public Task An_identity_never_has_two_holders_and_always_has_a_way_back_to_voting() =>
-        PlayAsync($"--pairs --seeds 32 --and {FailedBefore}", "64 seeds, 0 failed");
+        PlayAsync("--pairs --seeds 32", "32 seeds, 0 failed");
+
+    [Fact]
+    public Task An_identity_keeps_one_holder_after_rare_faults() => PlaySweepAsync("--pairs --only", FailedBefore);
 }
 
 [Trait("Runs", "idly")]
