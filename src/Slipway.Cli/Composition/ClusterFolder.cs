@@ -25,17 +25,13 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
     /// The spec, or null if it has errors. The directory is checked anyway, because such a spec may also be committed.
     /// </param>
     /// <param name="keys">The full paths of keys that the command line names.</param>
-    public static async Task<ClusterFolder> ReadAsync(
-        string specFile,
-        ClusterSpec? spec,
-        IEnumerable<string> keys,
-        CancellationToken cancellationToken
-    ) => new(specFile, spec, await FolderFile.FindAsync(specFile, spec, keys, cancellationToken));
+    public static ClusterFolder Read(string specFile, ClusterSpec? spec, IEnumerable<string> keys) =>
+        new(specFile, spec, FolderFile.Find(specFile, spec, keys));
 
     /// <summary>Adds the cluster's own keys and installers to .gitignore, and warns about other files that may hold secrets.</summary>
-    public async Task MakeSafeToCommitAsync(CommandContext context, CancellationToken cancellationToken)
+    public void MakeSafeToCommit(CommandContext context)
     {
-        var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path), cancellationToken);
+        var states = GitFiles.FindStates(files.Select(file => file.Path));
         foreach (var file in files)
         {
             ProtectFile(context, file, states[file.Path]);
@@ -48,7 +44,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             GitIgnore.TryAddImage(Folder, image);
         }
 
-        DiagnosticsView.Write(context.Output, await CheckAsync(cancellationToken));
+        DiagnosticsView.Write(context.Output, Check());
     }
 
     private void ProtectFile(CommandContext context, FolderFile file, GitState state)
@@ -67,7 +63,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var isOurs = file.Folder == Folder || (file.Use != FileUse.None && UserPaths.IsBelow(Folder, file.Path));
         if (!IsKnownKeyFile(file))
         {
-            // Warn here only outside a git repository. Inside a repository, CheckAsync reports the file.
+            // Warn here only outside a git repository. Inside a repository, Check reports the file.
             if (isOurs && state == GitState.Unknown && GitIgnore.IsUnlisted(file.Path))
             {
                 context.Output.Warn($"{file.Path} seems to have {file.Secret} in plain text; keep it out of version control");
@@ -86,9 +82,9 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
     }
 
     /// <summary>Finds secrets that git tracks or would stage, and files that a clone would lack. Changes nothing.</summary>
-    public async Task<List<Diagnostic>> CheckAsync(CancellationToken cancellationToken)
+    public List<Diagnostic> Check()
     {
-        var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path).Append(specFile), cancellationToken);
+        var states = GitFiles.FindStates(files.Select(file => file.Path).Append(specFile));
         var isSpecInGit = states[specFile] is GitState.Tracked or GitState.Untracked;
         List<Diagnostic?> findings = isSpecInGit ? [.. FindInlineSecrets()] : [];
         if (isSpecInGit && findings.Count == 0 && PlainSecrets.HasKey(FolderFile.TryRead(specFile, FileUse.None)?.Text ?? ""))
@@ -101,10 +97,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             findings.Add(
                 states[file.Path] switch
                 {
-                    GitState.Tracked when file.HasSecret || file.IsEncrypted => JudgeTracked(
-                        file,
-                        await GitFiles.ReadStagedAsync(file.Path, cancellationToken)
-                    ),
+                    GitState.Tracked when file.HasSecret || file.IsEncrypted => JudgeTracked(file, GitFiles.ReadStaged(file.Path)),
                     // Skip encrypted files that the cluster uses, because loading them already reports values that SOPS left in plaintext.
                     GitState.Untracked when file.HasSecret && (file.Use == FileUse.None || !file.IsEncrypted) => WarnOfAdding(
                         file,
@@ -168,7 +161,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
                 Message,
                 $"it has {file.Secret}, so {AdviseEncryption(file)} && {add}"
             ),
-            { HasSecret: false, Use: FileUse.Secrets or FileUse.BaseConfig or FileUse.PartOfSpec } => Warn(
+            { HasSecret: false, Use: not (FileUse.Key or FileUse.None) } => Warn(
                 file.Path,
                 Message,
                 $"if no secret can be read in it, run: {add}"
@@ -179,7 +172,8 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
 
     /// <summary>True for a file whose purpose is to hold keys. In any other file, secrets are detected heuristically.</summary>
     private bool IsKnownKeyFile(FolderFile file) =>
-        file.Use is FileUse.Secrets or FileUse.BaseConfig or FileUse.Key || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
+        file.Use is FileUse.Secrets or FileUse.BaseConfig or FileUse.Variables or FileUse.Key
+        || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
 
     private IEnumerable<Diagnostic> FindInlineSecrets() =>
         from patch in spec?.AllPatches ?? []

@@ -14,6 +14,9 @@ internal enum FileUse
     /// <summary>A base config, which holds the same keys as the secrets file.</summary>
     BaseConfig,
 
+    /// <summary>A file under variableFiles, where Slipway tells users to keep their credentials.</summary>
+    Variables,
+
     /// <summary>Another file that the spec names.</summary>
     PartOfSpec,
 
@@ -60,25 +63,20 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// True for a base config or another file that the spec names. A git clone needs such a file, and a backup of the secrets file does not
     /// replace it.
     /// </summary>
-    public bool IsPartOfSpec => Use is FileUse.BaseConfig or FileUse.PartOfSpec;
+    public bool IsPartOfSpec => Use is FileUse.BaseConfig or FileUse.Variables or FileUse.PartOfSpec;
 
     public bool IsEncrypted => SopsFile.IsEncrypted(Text);
 
     public string Folder => PrivateFiles.FolderOf(Path);
 
     /// <summary>Reads the spec's files and the given key files, and scans untracked files and files near the spec for secrets.</summary>
-    public static async Task<List<FolderFile>> FindAsync(
-        string specFile,
-        ClusterSpec? spec,
-        IEnumerable<string> keys,
-        CancellationToken cancellationToken
-    )
+    public static List<FolderFile> Find(string specFile, ClusterSpec? spec, IEnumerable<string> keys)
     {
         var folder = PrivateFiles.FolderOf(specFile);
         var patches = ReadAll(spec?.AllPatches.Select(patch => patch.Path) ?? [], FileUse.PartOfSpec).ToList();
         var users = patches.Append(TryRead(specFile, FileUse.PartOfSpec)).OfType<FolderFile>();
         var secretNames = users.SelectMany(file => PlainSecrets.ListSecretVariables(file.Text)).ToHashSet();
-        var variableFiles = ReadAll(spec?.VariableFiles.Select(file => file.Path) ?? [], FileUse.PartOfSpec);
+        var variableFiles = ReadAll(spec?.VariableFiles.Select(file => file.Path) ?? [], FileUse.Variables);
         List<FolderFile> used =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),
@@ -90,7 +88,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         ];
 
         // Skip deeply nested files that git already tracks. They belong to the rest of the repository, such as its test data.
-        var untracked = await GitFiles.ListUntrackedAsync(folder, cancellationToken);
+        var untracked = GitFiles.ListUntracked(folder);
         var otherPaths = ListNearby(folder).Union(untracked).Except([specFile, .. used.Select(file => file.Path)]);
         var others = ReadAll(otherPaths.Order(StringComparer.Ordinal), FileUse.None)
             .Where(file => file.HasSecret || (file.IsEncrypted && file.Folder == folder));

@@ -91,7 +91,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             HasScript = node is YamlScalarNode || _words.Exists(word => word.IsOfScript),
             IsPasted = _namesClient || node is YamlScalarNode { Style: ScalarStyle.Literal },
             Words = _words,
-            Exports = exports,
+            ExportedWords = exports,
             Locals = [.. _assigned.Keys.Except(_exported)],
             Used = _used,
             Inserted = _inserted,
@@ -354,21 +354,20 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         return true;
     }
 
-    private Dictionary<string, string> ReadExports()
+    private Dictionary<string, ArgumentWord> ReadExports()
     {
-        var exports = _assigned.Where(variable => _exported.Contains(variable.Key)).ToList();
+        var exports = _assigned.Where(variable => _exported.Contains(variable.Key)).ToDictionary();
         _problems.AddRange(
             from variable in exports
-            where variable.Value.Parts.Any(part => part.Variable is not null)
+            where variable.Value.Parts.Any(part => part.Variable is not null && !VariableReference.MayBeIn(part.Text))
             // Do not name the variable: in a password such as "Pa$sword", its name is a part of the secret.
             select new ScriptProblem(
                 variable.Value.Place,
                 $"{variable.Key} uses a variable that the script does not set",
-                $"remove the line, and set {variable.Key} under the validator's own 'variables', where it may refer to a variable of the "
-                    + "spec, or in a Secret that variablesFrom lists"
+                "write a variable of the spec as ${name}; single quotes keep a literal '$'"
             )
         );
-        return exports.ToDictionary(variable => variable.Key, variable => variable.Value.Text);
+        return exports;
     }
 
     private WordPart ToPart(Match token, bool splits)

@@ -22,7 +22,10 @@ internal sealed record WrittenArguments
     public IReadOnlyList<ArgumentWord> Words { get; init; } = [];
 
     /// <summary>The variables that the start script exports to the client.</summary>
-    public IReadOnlyDictionary<string, string> Exports { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, ArgumentWord> ExportedWords { get; init; } = new Dictionary<string, ArgumentWord>();
+
+    /// <summary>The text of <see cref="ExportedWords"/>, with their references to the spec's variables.</summary>
+    public IReadOnlyDictionary<string, string> Exports => FillExports(new Dictionary<string, string>());
 
     /// <summary>The variables that a script sets and does not export.</summary>
     public IReadOnlyList<string> Locals { get; init; } = [];
@@ -34,6 +37,12 @@ internal sealed record WrittenArguments
     public IReadOnlySet<string> Inserted { get; init; } = new HashSet<string>();
 
     public IReadOnlyList<ScriptProblem> Problems { get; init; } = [];
+
+    public Dictionary<string, string> FillExports(IReadOnlyDictionary<string, string> variables) =>
+        ExportedWords.ToDictionary(
+            export => export.Key,
+            export => string.Concat(export.Value.Parts.Select(part => variables.GetValueOrDefault(part.Variable ?? "", part.Text)))
+        );
 }
 
 /// <summary>One word of a command line, with its position in cluster.yaml.</summary>

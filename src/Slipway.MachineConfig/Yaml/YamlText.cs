@@ -102,10 +102,13 @@ public static class YamlText
             // When the parser wraps an exception, the inner message is the useful one.
             var message = (error.InnerException ?? error).Message;
             var line = text.Split('\n').ElementAtOrDefault((int)error.Start.Line - 1) ?? "";
+            var hint = line.Contains("${", StringComparison.Ordinal)
+                ? "inside brackets, put quotes around a value with a variable: \"${name}\""
+                : "check the indentation, quotes and brackets before this place";
             findings.Add(
                 line.TrimStart().StartsWith("```", StringComparison.Ordinal)
                     ? Unreadable(file, error.Start, "this line is a Markdown code fence", "delete the lines with ```")
-                    : Unreadable(file, error.Start, message, "check the indentation, quotes and brackets before this place")
+                    : Unreadable(file, error.Start, message, hint)
             );
         }
         catch (Exception error)

@@ -35,7 +35,9 @@ internal sealed record RehearsalVerification(
             from node in spec.Nodes
             where validator.Nodes.Contains(node.Name)
             let pod = new StatefulSetView(ValidatorObjects.StatefulSet(spec, validator, node, ValidatorMemory.Default)).Template
-            from reference in PodReference.List(pod.Spec, validator.Namespace)
+            from reference in PodReference
+                .List(pod.Spec, validator.Namespace)
+                .Concat(PodReference.ListVariables(pod.Spec, validator.Namespace))
             group reference.Key by reference.Id into keys
             select MakeUp(keys.Key, keys.OfType<string>().Distinct()),
         ];

@@ -21,8 +21,9 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         patches:
           all:
             - machine:
-                nodeLabels: {team: "${label}"}
+                nodeLabels: {team: "${label}", pin: "a${pin}"}
                 registries: {config: {r.example: {auth: {username: nodes, password: "${registry}"}}}}
+            - encrypted.yaml
         policies: {gossip: 8000-8030}
         xdp: {mode: observe, stake: {rpc: "http://127.0.0.1:9/?api-key=${rpc}"}}
         profiles: {agave: {installer: "registry.example/installer-slipway-xdp:v1.13.9"}}
@@ -32,7 +33,9 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
             cluster: testnet
             nodes: [w1]
             arguments: ["--log-messages-bytes-limit=1000", "--rpc-bigtable-instance-name=${argument}"]
+            nodeArguments: {w1: 'export API_TOKEN="${exported}"'}
             variables: {SOLANA_METRICS_CONFIG: "host=https://metrics.example,p=${environment}"}
+            patch: {metadata: {labels: {owner: "${pod}"}}}
         """;
 
     private static readonly string[] s_commands =
@@ -54,8 +57,8 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
     private readonly SopsKey _sops = new();
 
     private readonly Dictionary<string, string> _values = (
-        (string[])["label", "registry", "helm", "argument", "environment", "rpc", "site"]
-    ).ToDictionary(name => name, name => $"LEAK{name}{Guid.NewGuid():N}");
+        (string[])["label", "registry", "helm", "argument", "environment", "exported", "pod", "rpc", "site", "pin"]
+    ).ToDictionary(name => name, name => name == "pin" ? "LEAK1" : $"LEAK{name}{Guid.NewGuid():N}");
 
     private Lab _lab = null!;
 
@@ -77,6 +80,7 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
     {
         _sops.WriteRule(_lab.Folder);
         await ShellAsync("git init -q .");
+        await ShellAsync("echo 'machine: {nodeLabels: {rack: LEAKpatch}}' >encrypted.yaml; sops encrypt -i encrypted.yaml");
         await WriteVariablesAsync(_values);
         await _lab.ChangeSpecAsync(
             spec => spec.Replace(Chart, $"{Chart}\n  values: {{azure: {{clientSecret: {_values["helm"]}}}}}") + Keys,
@@ -94,6 +98,8 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         await new UpgradeLab(_lab).KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
         await _lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
         await RunAsync("validator logs main", ExitCodes.Ok);
+        var deployed = await new UpgradeLab(_lab).KubectlAsync("get", "statefulsets", "-n", "validators", "-o", "json");
+        Assert.All(["argument", "environment", "exported", "pod"], name => Assert.Contains(_values[name], deployed));
         Assert.Contains("xdp.stake.rpc", await RunAsync("export", ExitCodes.BadInput));
         await ShellAsync("sed '/^xdp:/d' cluster.yaml >without-filter.yaml");
         foreach (var command in s_commands)
@@ -104,6 +110,10 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         // Halfway through a rotation, only the cluster has the previous value.
         await WriteVariablesAsync(new Dictionary<string, string>(_values) { ["site"] = $"{_values["site"]}rotated" });
         await RunAsync("support --to rotating.tar.gz", ExitCodes.Ok);
+        await WriteVariablesAsync(new Dictionary<string, string>(_values) { ["label"] = "other", ["pod"] = "other" });
+        Assert.Contains("machine.nodeLabels.team", await RunAsync("plan -v", ExitCodes.Ok));
+        await RunAsync("doctor -v");
+        await RunAsync("support --to rotated.tar.gz", ExitCodes.Ok);
         await WriteVariablesAsync(_values);
 
         await AssertStatusPageAsync();

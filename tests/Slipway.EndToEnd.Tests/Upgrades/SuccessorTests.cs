@@ -32,6 +32,7 @@ public sealed class SuccessorTests
 
         await RefuseAsync($"{Pair}, memory: 9Ti", "up", "its pod needs 9216Gi of memory");
         await RefuseAsync($"{Pair}, secret: misnamed", "up", "has no key identity.json");
+        await RefuseAsync($"{Pair}, variablesFrom: [misnamed, w2-keys], arguments: ['--rpc-threads=${{lost}}']", "up", "has no key lost");
         await RefuseAsync($"{Pair}, secret: w2-keys", "up", "and the staked identity is");
         var status = JsonNode.Parse((await lab.Lab.SlipwayAsync("validator", "status", "w2", "-o", "json")).Out);
         var spare = status!["validators"]![0]!["identity"];

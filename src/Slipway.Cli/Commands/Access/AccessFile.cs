@@ -34,7 +34,7 @@ internal sealed class AccessFile
         : File.Exists(context.FullPath(PathOf(context))) ? PathOf(context)
         : TalosconfigNodes.FindDefaultPath(context) ?? PathOf(context);
 
-    public async Task<int> WriteAsync(CommandContext context, Sensitive content, CancellationToken cancellationToken)
+    public int Write(CommandContext context, Sensitive content)
     {
         var given = context.Get(_path)!;
         if (given == TextFiles.StandardInput)
@@ -49,7 +49,6 @@ internal sealed class AccessFile
             throw TextFiles.Bad(given, "this is a link, a directory or a device", null, "name a regular file, or - for standard output");
         }
 
-        await GitFiles.ThrowIfTrackedAsync([path], cancellationToken);
         if (context.Get(_force))
         {
             SecretFiles.Replace(path, content);

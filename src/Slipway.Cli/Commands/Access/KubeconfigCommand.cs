@@ -20,6 +20,6 @@ internal sealed class KubeconfigCommand : SlipwayCommand
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         AccessFile.RequireSecrets(session);
-        return await _file.WriteAsync(context, session.Desired.Kubernetes.ToKubeconfig(), cancellationToken);
+        return _file.Write(context, session.Desired.Kubernetes.ToKubeconfig());
     }
 }

@@ -75,7 +75,6 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
 
         var path = context.FullPath(name);
         var wanted = context.Parsed.GetResult(_path) is { Implicit: false } ? null : await FindInSpecAsync(context, cancellationToken);
-        await GitFiles.ThrowIfTrackedAsync(File.Exists(path) ? [] : [path], cancellationToken);
         SecretFiles.Create(path, yaml);
         Sops.WarnIfNamedEncrypted(context.Output, path);
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";

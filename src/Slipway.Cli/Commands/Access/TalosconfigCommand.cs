@@ -85,7 +85,7 @@ internal sealed class TalosconfigCommand : SlipwayCommand
             context.Environment.Time.GetUtcNow()
         );
         var talosconfig = OperatorTalosconfig.Write(session.Spec, secrets.Os, identity.Pair, context.Get(_context));
-        return await _file.WriteAsync(context, talosconfig, cancellationToken);
+        return _file.Write(context, talosconfig);
     }
 
     /// <summary>Parses and validates the roles. Returns null if the option was not given.</summary>

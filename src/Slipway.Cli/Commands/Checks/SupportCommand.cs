@@ -52,7 +52,8 @@ internal sealed class SupportCommand : SlipwayCommand
         ];
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
         items.Add(SupportText.Prepare("doctor.json", Json.Document("DoctorReport", report).ToJsonString(Json.Pretty)));
-        items.AddRange(await new SupportSource(session.Fleet, cluster).GatherAsync(nodes, cancellationToken));
+        var source = new SupportSource(session.Fleet, cluster) { SecretPlaces = session.Desired.SecretPlaces };
+        items.AddRange(await source.GatherAsync(nodes, cancellationToken));
         if (SimulationWatch.IsSimulated)
         {
             items.Insert(0, SupportText.Prepare("SIMULATED.txt", $"{SimulationMark.Text}\n"));

@@ -132,7 +132,7 @@ internal sealed class InitCommand : SlipwayCommand
         }
         else
         {
-            await ValidateAndPrintAsync(context, draft, cancellationToken);
+            ValidateAndPrint(context, draft);
         }
 
         ExplainVirtualIp(context, draft, virtualIp);
@@ -292,7 +292,7 @@ internal sealed class InitCommand : SlipwayCommand
     }
 
     /// <summary>Prints the spec only if it has no missing value and no error.</summary>
-    private static async Task ValidateAndPrintAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
+    private static void ValidateAndPrint(CommandContext context, SpecDraft draft)
     {
         SpecFolder.ThrowIfErrors([.. DraftBlockers.Find(draft)]);
         var text = SpecWriter.Write(draft);
@@ -301,8 +301,8 @@ internal sealed class InitCommand : SlipwayCommand
         context.Output.Text(text);
         if (spec!.Validators is [var validator])
         {
-            var folder = await ClusterFolder.ReadAsync(context.FullPath(GlobalOptions.DefaultFile), spec: null, [], cancellationToken);
-            await folder.MakeSafeToCommitAsync(context, cancellationToken);
+            var folder = ClusterFolder.Read(context.FullPath(GlobalOptions.DefaultFile), spec: null, []);
+            folder.MakeSafeToCommit(context);
             context.Output.Hint($"the validator will run on {string.Join(" and ", validator.Nodes)}");
         }
 

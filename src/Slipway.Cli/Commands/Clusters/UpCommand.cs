@@ -93,13 +93,11 @@ public sealed class UpCommand : SlipwayCommand
 
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.Read(input.File, input.Text);
-        var folder = isDryRun
-            ? null
-            : await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
+        var folder = isDryRun ? null : ClusterFolder.Read(input.FullPath, read.Spec, _identity.ListPaths(context));
         if (folder is not null)
         {
             // Update .gitignore before validating the spec, because users also commit specs that have errors.
-            await folder.MakeSafeToCommitAsync(context, cancellationToken);
+            folder.MakeSafeToCommit(context);
         }
 
         var trusted = input with { Read = read, Place = spec => _trusted.Into(spec, context) };

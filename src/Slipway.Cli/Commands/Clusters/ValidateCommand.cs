@@ -30,8 +30,8 @@ internal sealed class ValidateCommand()
         var read = SpecReader.ReadForValidation(request.File, request.Text);
         await using var session = ClusterSession.Open(context, request.ForCheck() with { Read = read, RejectsPlainKeys = true });
         var spec = session.Spec;
-        var folder = await ClusterFolder.ReadAsync(request.FullPath, spec, [], cancellationToken);
-        List<Diagnostic> ofFolder = [.. await folder.CheckAsync(cancellationToken), .. folder.FindPlainCopies(session)];
+        var folder = ClusterFolder.Read(request.FullPath, spec, []);
+        List<Diagnostic> ofFolder = [.. folder.Check(), .. folder.FindPlainCopies(session)];
         DiagnosticsView.Write(context.Output, ofFolder);
         List<Diagnostic> findings = [.. session.Warnings, .. ofFolder];
         var controlPlanes = spec.ControlPlanes.Count();

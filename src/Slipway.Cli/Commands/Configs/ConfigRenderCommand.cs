@@ -76,7 +76,6 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             var files = configs
                 .Select(config => config with { Path = Path.Combine(context.FullPath(folder), $"{config.Node}.yaml") })
                 .ToList();
-            await GitFiles.ThrowIfTrackedAsync(reveal ? files.Select(file => file.Path!) : [], cancellationToken);
             Write(context, files, reveal);
         }
         else
@@ -95,7 +94,7 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             NodeIdentityCheck.TalosName(node.Role),
             session.Spec.TalosOf(node),
             null,
-            reveal ? config : ConfigRedactor.Redact(config)
+            reveal ? config : session.Desired.SecretPlaces.Redact(config)
         );
     }
 

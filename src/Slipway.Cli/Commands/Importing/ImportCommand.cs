@@ -126,7 +126,7 @@ internal sealed class ImportCommand : SlipwayCommand
         var text = await TextFiles.ReadAsync(context, file, cancellationToken);
         var folder = new ToolFolder(place, context.Environment.Variable) { Texts = { [context.FullPath(file)] = text } };
         var converted = ToolImport.Create(file, text, folder, sops.Read);
-        var states = await GitFiles.FindStatesAsync(folder.Texts.Keys, cancellationToken);
+        var states = GitFiles.FindStates(folder.Texts.Keys);
         converted = converted with
         {
             PlainSources = [.. folder.Texts.Where(one => states[one.Key] != GitState.Ignored).Select(one => one.Value)],

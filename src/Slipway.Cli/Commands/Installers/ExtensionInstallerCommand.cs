@@ -125,8 +125,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         }
 
         var signing = InstallerRequest.SecureBootFiles.Select(name => Path.Combine(keys, name));
-        var folder = await ClusterFolder.ReadAsync(input.FullPath, spec, signing, cancellationToken);
-        await folder.MakeSafeToCommitAsync(context, cancellationToken);
+        var folder = ClusterFolder.Read(input.FullPath, spec, signing);
+        folder.MakeSafeToCommit(context);
         var built = new List<BuiltInstaller>();
         foreach (var request in requests)
         {

@@ -136,7 +136,6 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
             throw TextFiles.Bad(context.Get(_path)!, $"the directory {folder} does not exist", "a file in an existing directory");
         }
 
-        await GitFiles.ThrowIfTrackedAsync([path], cancellationToken);
         string[] typed = context.Get(_node) is { } chosen ? [chosen] : [];
         await using var session = await _talosconfig.OpenSessionAsync(context, typed, cancellationToken, EtcdStatusCommand.OpenSpecAsync);
         var named = typed.Length > 0 ? ChosenNodes.SelectOne(session.Spec, typed) : null;

@@ -90,5 +90,5 @@ internal sealed class Check(
     public override IEnumerable<string> Files(NodeSubject subject) => files?.Invoke(subject) ?? [];
 
     public override IEnumerable<CheckLine> Evaluate(NodeSubject subject) =>
-        judge(subject).Select(verdict => CheckLine.From(id, why, verdict));
+        judge(subject).Select(verdict => CheckLine.From(id, why, subject.SecretPlaces.Mask(verdict)));
 }

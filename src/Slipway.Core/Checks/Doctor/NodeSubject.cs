@@ -29,6 +29,8 @@ public sealed record NodeSubject
 
     public required CheckStages Stage { get; init; }
 
+    internal SecretPlaces SecretPlaces { get; init; } = SecretPlaces.None;
+
     /// <summary>The number of differences from the desired config; null if there is no spec to compare with.</summary>
     public int? ConfigChanges { get; init; }
 

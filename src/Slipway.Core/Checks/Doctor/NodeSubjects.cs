@@ -35,6 +35,7 @@ internal static class NodeSubjects
             Node = node,
             Seen = seen,
             Intent = NodeIntent.Nothing,
+            SecretPlaces = desired.SecretPlaces,
             EncryptionNeedsSecureBoot = DiskKeyRules.NeedsSecureBoot(desired.Configs[node.Name].Reveal()),
             Stage = StageOf(seen, stage),
         };

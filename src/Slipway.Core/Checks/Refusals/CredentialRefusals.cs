@@ -53,7 +53,8 @@ internal static class CredentialRefusals
         foreach (var validator in desired.Spec.Validators)
         {
             var requests = validator.Nodes.Select(node => new NodeCommandLine(desired.Spec, validator, node).Request);
-            var wanted = string.Join(' ', requests.SelectMany(request => request.Arguments.Concat(request.Environment.Values)));
+            var settings = requests.SelectMany(request => request.Arguments.Concat(request.Environment.Values));
+            var wanted = string.Join(' ', settings.Append(validator.Patch?.Inline));
             var isObserved = isNewCluster || cluster.Pairs is not null;
             var live = isObserved ? string.Concat(cluster.Validators.Select(set => set.Manifest.Content.ToJsonString())) : null;
             yield return new(wanted, live, desired.Scope is null);

@@ -32,18 +32,15 @@ internal static class SpecErrorRefusals
     /// refusal instead.
     /// </summary>
     /// <exception cref="BadInputException">The plan has a change that a spec error affects.</exception>
-    public static void ThrowIfConcerned(DesiredState desired, ObservedState observed)
-    {
-        if (FindConcerned(desired, observed).Where(fault => fault.Stops != FaultScope.CiliumValues).ToList() is [_, ..] errors)
-        {
-            throw new BadInputException(errors);
-        }
-    }
+    public static void ThrowIfConcerned(DesiredState desired, ObservedState observed) =>
+        ThrowIfAny(FindConcerned(desired, observed).Where(fault => fault.Stops != FaultScope.CiliumValues));
 
     /// <exception cref="BadInputException">A spec error affects the config of one of the nodes.</exception>
-    public static void ThrowIfInConfigs(DesiredState desired, IReadOnlyList<NodeSpec> nodes)
+    public static void ThrowIfInConfigs(DesiredState desired, IReadOnlyList<NodeSpec> nodes) =>
+        ThrowIfAny(desired.Faults.Where(fault => fault.Stops == FaultScope.Configs && nodes.Any(node => IsIn(fault, desired, node.Name))));
+
+    private static void ThrowIfAny(IEnumerable<Diagnostic> errors)
     {
-        var errors = desired.Faults.Where(fault => fault.Stops == FaultScope.Configs && nodes.Any(node => IsIn(fault, desired, node.Name)));
         if (errors.ToList() is [_, ..] found)
         {
             throw new BadInputException(found);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Support;
 
 /// <summary>Removes fields from Kubernetes objects that may hold secrets under arbitrary names, and fields that only waste space.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ObjectCleaner
+internal static class ObjectCleaner
 {
     private static readonly string[] s_dropped = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
 
@@ -13,14 +11,14 @@ public static class ObjectCleaner
     private static readonly string[] s_hidden = ["command", "args", "httpHeaders"];
 
     /// <summary>Changes the object in place.</summary>
-    public static void Clean(JsonNode? node)
+    public static void Clean(JsonNode? node, SecretPlaces secrets)
     {
         switch (node)
         {
             case JsonArray list:
                 foreach (var item in list)
                 {
-                    Clean(item);
+                    Clean(item, secrets);
                 }
 
                 break;
@@ -42,9 +40,14 @@ public static class ObjectCleaner
                     map[name] = Sensitive.Mask;
                 }
 
+                foreach (var marks in new[] { map["labels"], map["annotations"] }.OfType<JsonObject>())
+                {
+                    marks.Select(mark => mark.Key).Where(secrets.HasKey).ToList().ForEach(key => marks[key] = Sensitive.Mask);
+                }
+
                 foreach (var (_, value) in map)
                 {
-                    Clean(value);
+                    Clean(value, secrets);
                 }
 
                 break;

@@ -18,15 +18,21 @@ public static class SecretFiles
     /// </exception>
     public static void Create(string path, Sensitive content) => PrivateFiles.Guard(path, () =>
         {
+            var exists = new SlipwayException(FailureReason.Unsafe, $"{path} already exists and may belong to a running cluster")
+            {
+                Hint = "move it first, or choose another file",
+            };
+            if (File.Exists(path))
+            {
+                throw exists;
+            }
+
             Prepare(path);
             using var draft = new DraftFile(path);
             draft.Stream.Write(Encoding.UTF8.GetBytes(content.Reveal()));
             if (!ExclusiveRename.TryMove(draft.Close(), path))
             {
-                throw new SlipwayException(FailureReason.Unsafe, $"{path} already exists and may belong to a running cluster")
-                {
-                    Hint = "move it first, or choose another file",
-                };
+                throw exists;
             }
         });
 
@@ -93,20 +99,32 @@ public static class SecretFiles
     }
 
     /// <summary>Creates the directory of a file that will hold secrets, and keeps that file out of Git.</summary>
-    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> if the file cannot be added to a .gitignore.</exception>
+    /// <exception cref="SlipwayException"><see cref="FailureReason.LocalState"/> if Git would stage the file.</exception>
     internal static void Prepare(string path)
     {
-        PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
+        var folder = PrivateFiles.FolderOf(path);
+        PrivateFiles.EnsureFolder(folder);
         GitIgnore.Add(path, isPrefix: false);
-        if (GitIgnore.IsMissing(path))
+        if (!GitFiles.WouldStage(path))
         {
-            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Slipway cannot keep it out of Git")
+            return;
+        }
+
+        if (GitFiles.FindStates(path)[path] == GitState.Tracked)
+        {
+            var name = ShellText.Quote(Path.GetFileName(path));
+            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Git tracks it")
             {
-                Expected = "a .gitignore next to it that Slipway can add to",
-                Found = "a shared directory, or a .gitignore that is a link",
-                Hint = "choose a directory that only you can write to, and make its .gitignore a regular file",
+                Hint = $"choose another path, or run: git -C {ShellText.Quote(folder)} rm --cached {name}",
             };
         }
+
+        throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Slipway cannot keep it out of Git")
+        {
+            Expected = "a .gitignore next to it that Slipway can add to",
+            Found = "a shared directory, or a .gitignore that is a link",
+            Hint = "choose a directory that only you can write to, and make its .gitignore a regular file",
+        };
     }
 
     /// <summary>

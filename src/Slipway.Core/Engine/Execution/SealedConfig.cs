@@ -14,8 +14,6 @@ internal static class SealedConfig
 {
     private const string Header = "# Encrypted with a key from the cluster's secrets, for 'slipway rollback'.\n";
 
-    private const string InRun = $"{FileJournal.FormerFolder}/{FormerFiles.Configs}";
-
     /// <param name="name">The node of a config, or the name of another file.</param>
     public static Sensitive Seal(DesiredState desired, string name, Sensitive plain) =>
         desired.HasEncryptedFiles && !IsSealed(plain.Reveal())
@@ -92,7 +90,7 @@ internal static class SealedConfig
 
     public static bool IsSealed(string text) => text.StartsWith(Header, StringComparison.Ordinal);
 
-    private static bool IsConfig(string path) => Path.GetDirectoryName(path)!.EndsWith(InRun, StringComparison.Ordinal);
+    private static bool IsConfig(string path) => Path.GetFileName(Path.GetDirectoryName(path)) == FormerFiles.Configs;
 
     /// <summary>Returns the name under which a run's file is encrypted; null for a file that holds no secrets.</summary>
     private static string? FindName(string path) =>

@@ -33,7 +33,7 @@ internal sealed record PhaseDefinition(
         var inScope = Planner(desired, observed)
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
             .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
-            .Select(action => action with { Phase = Id });
+            .Select(action => desired.SecretPlaces.Mask(action with { Phase = Id }));
         return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, FollowsStatefulSetCreation))];
     }
 }

@@ -98,6 +98,8 @@ public sealed record DesiredState
     /// <summary>Whether the secrets or a patch came from SOPS or through a pipe. No file may then hold a config in plain text.</summary>
     internal bool HasEncryptedFiles { get; init; }
 
+    internal SecretPlaces SecretPlaces { get; init; } = SecretPlaces.None;
+
     internal SecretsBundle ReadSecrets() => Secrets.SecretsYaml.Read(SecretsPath, SecretsYaml.Reveal()).Bundle!;
 
     /// <summary>Returns a copy that skips these nodes too. They stay in <see cref="Spec"/>.</summary>

@@ -58,21 +58,23 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     /// <summary>
     /// True if the plan includes this action: with the same intent, at the same or a higher cost, and with every setting that it changes.
+    /// An install sends the whole config, so it covers every change of that config.
     /// </summary>
     public bool Covers(PlannedAction action) =>
         Actions.Any(planned =>
             planned.Phase == action.Phase
             && planned.TargetKey == action.TargetKey
             && planned.Cost >= action.Cost
-            && (Installs(action.Node) || DoesSame(planned, action))
+            && (planned.Cost == ActionCost.Install || DoesSame(planned, action))
         );
 
-    private static bool DoesSame(PlannedAction planned, PlannedAction action) =>
-        planned.Kind == action.Kind && planned.Intent.Covers(action.Intent) && !Settings(action).Except(Settings(planned)).Any();
+    private bool DoesSame(PlannedAction planned, PlannedAction action) =>
+        planned.Kind == action.Kind
+        && planned.Intent.Verb == action.Intent.Verb
+        && (Installs(action.Node) || (planned.Intent.Covers(action.Intent) && !Settings(action).Except(Settings(planned)).Any()));
 
     /// <summary>
-    /// True if the plan installs the node. An install covers the node's whole config, and the node's state after the install is not known
-    /// during planning.
+    /// True if the plan installs the node. The settings that later actions change are then not known during planning.
     /// </summary>
     private bool Installs(string? node) =>
         node is not null && Actions.Any(planned => planned.Node == node && planned.Cost == ActionCost.Install);

@@ -129,7 +129,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 }
             }
 
-            actions.AddRange(followUp.Actions.Select(action => ReinstallRules.AddChanges(action, desired, observed)));
+            actions.AddRange(
+                followUp.Actions.Select(action => desired.SecretPlaces.Mask(ReinstallRules.AddChanges(action, desired, observed)))
+            );
             return actions;
         }
 

@@ -37,6 +37,8 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 
     private readonly Dictionary<string, Sensitive> _texts = [];
 
+    private readonly HashSet<string> _encryptedVariables = [];
+
     /// <param name="kubernetesAdmin">Client certificate of the Kubernetes CA, O=system:masters.</param>
     /// <param name="findings">Earlier findings; new ones are appended.</param>
     /// <exception cref="BadInputException">Contains all findings from all files.</exception>
@@ -47,6 +49,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         // the install took from the base config.
         spec = BaseInstallers.Keep(spec, bases, findings);
         var credentials = SpecCredentials.Find(spec, patch => folder.Read(patch, [])?.Text);
+        var written = spec;
         var requests = Requests(bases, findings);
         // Findings are discarded here, because rendering the configs below reports the same patch errors.
         spec = WithNetworks(requests, []);
@@ -87,6 +90,12 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             CiliumValues = values!,
             Faults = [.. findings.Where(finding => finding.Stops is not null).Select(FaultScope.AsError)],
             Credentials = credentials,
+            SecretPlaces = folder.HasDecrypted
+                ? new SecretPlaceFinder(_encryptedVariables).Find(
+                    written,
+                    Patches(written.AllPatches.DistinctBy(patch => patch.Path ?? patch.Inline), [])
+                )
+                : SecretPlaces.None,
             Policies = PolicySet.For(spec),
             TalosCa = secrets.Os.Certificate,
             Kubernetes = KubernetesAccess.To(spec, secrets.Kubernetes.Certificate, kubernetesAdmin),
@@ -163,6 +172,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             files.Add(variables);
             if (file.IsDecrypted)
             {
+                _encryptedVariables.UnionWith(variables.Keys);
                 KeepSecret(variables.Values.SelectMany(variable => variable.Text.Split('\n')));
 
                 // A start script splits a value into words, which are then printed separately.

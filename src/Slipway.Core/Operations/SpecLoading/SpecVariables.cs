@@ -66,7 +66,15 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
                 variable => FillText(variable.Value, $"validators[{index}].variables.{variable.Key}", scope)
             ),
             SpecVariables = variables.Shared.Where(one => used.Contains(one.Key)).ToDictionary(one => one.Key, one => one.Value.Text),
+            Patch = validator.Patch is { } patch ? Fill(patch, scope) : null,
         };
+    }
+
+    private PatchRef Fill(PatchRef patch, string scope)
+    {
+        var written = new PatchSource(file, patch.Placed ?? patch.Inline ?? "");
+        var filled = variables.FillShared(written, scope, findings);
+        return filled == written ? patch : patch with { Inline = filled.Text, Placed = filled.Text };
     }
 
     private string FillText(string text, string key, string scope) =>

@@ -147,7 +147,8 @@ internal static partial class PlainSecrets
     private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(string text) =>
         SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root, ""));
 
-    private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(YamlNode node, string path) =>
+    /// <summary>Lists the values below a node, each with its dotted path. The elements of a list have the list's path.</summary>
+    public static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(YamlNode node, string path = "") =>
         node switch
         {
             YamlMappingNode map => map.Children.SelectMany(child =>

@@ -46,16 +46,15 @@ internal static partial class SpecCredentials
 
     private static IEnumerable<SpecCredential> FindInValidator(ValidatorSpec validator)
     {
-        var written = validator.AllArguments.ToList();
         var words =
-            from word in written.SelectMany(arguments => arguments.Words)
+            from word in validator.AllArguments.SelectMany(arguments => arguments.Words)
             where word.Parts.All(part => part.Variable is null) && IsSecretSetting(word.Text)
             select new SpecCredential($"an argument of the validator {validator.Name}", new(word.Text));
         var environment =
-            from variable in validator.Variables.Concat(written.SelectMany(arguments => arguments.Exports))
+            from variable in ListEnvironment(validator)
             where PlainSecrets.IsSecretText($"{variable.Key}={variable.Value}")
             select new SpecCredential($"the variable {variable.Key} of the validator {validator.Name}", new(variable.Value));
-        return words.Concat(environment);
+        return [.. words, .. environment, .. FindInYaml(validator.Patch?.Inline, prefix: $"the validator {validator.Name}'s patch.")];
     }
 
     private static IEnumerable<SpecCredential> FindInVariables(ClusterSpec spec, Func<PatchRef, string?> readPatch)
@@ -66,7 +65,12 @@ internal static partial class SpecCredentials
             return [];
         }
 
-        var texts = spec.AllPatches.DistinctBy(patch => patch.Path ?? patch.Inline).Select(readPatch).Append(spec.Cilium.ValuesOverride);
+        IEnumerable<string?> texts =
+        [
+            .. spec.AllPatches.DistinctBy(patch => patch.Path ?? patch.Inline).Select(readPatch),
+            .. spec.Validators.Select(validator => validator.Patch?.Inline),
+            spec.Cilium.ValuesOverride,
+        ];
         var secretNames = texts.OfType<string>().SelectMany(PlainSecrets.ListSecretVariables).ToHashSet();
         var rpc = spec.Xdp.Stake?.UnfilledRpc ?? "";
         var settings = spec.Validators.SelectMany(ListSettings).ToList();
@@ -91,7 +95,10 @@ internal static partial class SpecCredentials
         validator
             .AllArguments.SelectMany(arguments => arguments.Words)
             .Select(word => string.Concat(word.Parts.Select(part => part.Variable is { } used ? $"${{{used}}}" : part.Text)))
-            .Concat(validator.Variables.Select(variable => $"{variable.Key}={variable.Value}"));
+            .Concat(ListEnvironment(validator).Select(variable => $"{variable.Key}={variable.Value}"));
+
+    private static IEnumerable<KeyValuePair<string, string>> ListEnvironment(ValidatorSpec validator) =>
+        validator.Variables.Concat(validator.AllArguments.SelectMany(arguments => arguments.Exports));
 
     private static bool IsSecretSetting(string text) => PlainSecrets.IsSecretText(text) || Keypair().IsMatch(text);
 

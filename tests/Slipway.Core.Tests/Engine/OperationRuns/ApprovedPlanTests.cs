@@ -226,6 +226,8 @@ public sealed class ApprovedPlanTests : IDisposable
         Assert.True(new Plan([install, upgrade], []).Covers(found));
         Assert.False(new Plan([upgrade], []).Covers(found));
         Assert.False(new Plan([install], []).Covers(found));
+        Assert.False(new Plan([install, upgrade], []).Covers(found with { Kind = ActionKind.Delete }));
+        Assert.False(new Plan([install, upgrade.To(ActionVerb.StopSpare)], []).Covers(found.To(ActionVerb.StopValidator)));
     }
 
     private void Want(PolicySpec policies)

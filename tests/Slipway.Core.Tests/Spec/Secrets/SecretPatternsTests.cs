@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using CsCheck;
+using Slipway.Core.Planning;
 using Slipway.Core.Support;
 
 namespace Slipway.Core.Tests.Spec.Secrets;
@@ -19,7 +20,7 @@ public sealed class SecretPatternsTests
             """
         )!;
 
-        ObjectCleaner.Clean(pod);
+        ObjectCleaner.Clean(pod, SecretPlaces.None);
 
         Assert.DoesNotContain("hunter", pod.ToJsonString(), StringComparison.Ordinal);
         Assert.Equal("a", (string?)pod["spec"]!["containers"]![0]!["name"]);
@@ -135,7 +136,7 @@ public sealed class SecretPatternsTests
              "spec": {"containers": [{"env": [{"name": "A", "value": "hunter22"}, {"name": "B", "valueFrom": {"fieldRef": {}}}]}]}}
             """
         );
-        ObjectCleaner.Clean(pod);
+        ObjectCleaner.Clean(pod, SecretPlaces.None);
 
         Assert.DoesNotContain("hunter22", pod!.ToJsonString(), StringComparison.Ordinal);
         Assert.Equal("***", (string?)pod["spec"]!["containers"]![0]!["env"]![0]!["value"]);

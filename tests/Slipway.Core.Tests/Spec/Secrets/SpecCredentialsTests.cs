@@ -18,6 +18,9 @@ public sealed class SpecCredentialsTests
     [InlineData(NoRpc, "variables: {API_TOKEN: VALUE}", "the variable API_TOKEN of the validator main")]
     [InlineData(NoRpc, "variables: {API_TOKEN: '${word}'}", "variables.word")]
     [InlineData(NoRpc, "variables: {ZONE: '${word}'}", null)]
+    [InlineData(NoRpc, "arguments: 'export API_TOKEN=${word}'", "variables.word")]
+    [InlineData(NoRpc, "patch: {metadata: {annotations: {token: VALUE}}}", "the validator main's patch.metadata.annotations.token")]
+    [InlineData(NoRpc, "patch: {metadata: {annotations: {token: '${word}'}}}", "variables.word")]
     public void A_credential_is_found_where_the_spec_has_its_value(string xdp, string setting, string? key)
     {
         var text = $$"""

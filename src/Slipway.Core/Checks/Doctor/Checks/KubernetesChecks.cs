@@ -218,8 +218,7 @@ internal static class KubernetesChecks
                 there && got == value,
                 value.Length == 0 ? "there" : value,
                 there ? got! : "missing",
-                $"Talos sets it again by itself; to set it now: 'kubectl label node {subject.Node.Name} {key}={value}'; the "
-                    + $"Kubernetes audit log shows who removed it",
+                "Talos sets it again by itself; the Kubernetes audit log shows who changed it",
                 key
             );
         }

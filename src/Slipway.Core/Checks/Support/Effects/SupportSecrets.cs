@@ -10,7 +10,7 @@ internal static class SupportSecrets
     {
         var inConfigs = desired
             .Configs.Values.Select(config => config.Reveal())
-            .SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)));
+            .SelectMany(config => OperatorFiles.FindHidden(config, desired.SecretPlaces.Redact(config)));
         var inSpec = new SpecSecrets(desired.Text?.Reveal() ?? "").Hidden;
         var inRelease = await FindInReleaseAsync(desired, cluster, cancellationToken);
         // Cilium's namespace is not a secret, although it appears in a config field that is masked.

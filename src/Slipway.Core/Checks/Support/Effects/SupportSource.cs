@@ -27,6 +27,8 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
     /// </summary>
     public long MostText { get; init; } = 64 * 1024 * 1024;
 
+    internal SecretPlaces SecretPlaces { get; init; } = SecretPlaces.None;
+
     /// <summary>The size budget for query results. The rest is reserved for logs.</summary>
     private long MostAnswers => MostText / 2;
 
@@ -235,7 +237,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
     {
         var found = await cluster.ObjectsAsync(apiVersion, kind, cancellationToken);
         var list = new JsonArray([.. found.Select(live => live.Content.DeepClone())]);
-        ObjectCleaner.Clean(list);
+        ObjectCleaner.Clean(list, SecretPlaces);
         return list.ToJsonString(new System.Text.Json.JsonSerializerOptions { WriteIndented = true });
     }
 

@@ -13,6 +13,8 @@ namespace Slipway.Core.Cilium;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValueDiff
 {
+    internal const string Document = "values";
+
     public static IEnumerable<ConfigChange> Between(JsonObject before, JsonObject after) =>
         Between("", FieldRedactionRule.Untyped, before, after);
 
@@ -39,7 +41,7 @@ public static class ValueDiff
                 yield return new ConfigChange
                 {
                     Kind = kind,
-                    Document = "values",
+                    Document = Document,
                     Path = below,
                     Before = shownBefore,
                     After = shownAfter,

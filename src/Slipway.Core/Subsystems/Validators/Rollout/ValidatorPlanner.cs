@@ -123,7 +123,7 @@ internal static class ValidatorPlanner
         where IsPostponed(set)
         let action = Update(set)
         where action is not null
-        select (set, action with { Phase = PhaseIds.ValidatorSettings });
+        select (set, desired.SecretPlaces.Mask(action with { Phase = PhaseIds.ValidatorSettings }));
 
     private static List<PlannedAction> Update(DesiredState desired, ObservedState observed, IEnumerable<WantedSet> sets) =>
         [

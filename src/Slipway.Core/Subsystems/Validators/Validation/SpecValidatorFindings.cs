@@ -18,7 +18,8 @@ internal static class SpecValidatorFindings
             .Nodes.Where(node => validator.Nodes.Contains(node.Name))
             .Select(node => FinalPod.Build(spec, node, usable))
             .ToList();
-        return from pod in pods
+        var ofPods =
+            from pod in pods
             from finding in ofForm.Concat(CheckPod(pod, usable, pods.Find(other => other.Node.Name != pod.Node.Name)))
             let located = Locate(pod, finding, file)
             group (Node: pod.Node.Name, Finding: located) by (located.Line, located.Column, located.Path, located.Message) into same
@@ -32,7 +33,20 @@ internal static class SpecValidatorFindings
                 // be built from it.
                 Stops = first.Finding.Severity == Severity.Error && ofForm.Count == 0 ? FaultScope.Validator(validator.Name) : null,
             };
+        return CheckExports(validator, file).Concat(ofPods);
     }
+
+    private static IEnumerable<Diagnostic> CheckExports(ValidatorSpec validator, string file) =>
+        from export in validator.AllArguments.SelectMany(arguments => arguments.ExportedWords)
+        from part in export.Value.Parts
+        where part.Variable is { } name && VariableReference.MayBeIn(part.Text) && !validator.SpecVariables.ContainsKey(name)
+        select Diagnostic.ForFile(file, $"{export.Key} uses {part.Text}, which is not a variable of the spec") with
+        {
+            Line = export.Value.Place.Line,
+            Column = export.Value.Place.Column,
+            Hint = "define it under the spec's own 'variables' or 'variableFiles'; single quotes keep a literal '$'",
+            Stops = FaultScope.Validator(validator.Name),
+        };
 
     /// <summary>Lists the findings of one pod, keeping only the most severe finding for each option.</summary>
     private static IEnumerable<PodFinding> CheckPod(FinalPod pod, ValidatorSpec validator, FinalPod? other)
@@ -152,18 +166,6 @@ internal static class SpecValidatorFindings
             yield return argument.Word!.IsOfScript || VariableReference.MayBeIn(argument.Text)
                 ? Error(option, message, Expected, "Slipway runs no $(command), so write its result; single quotes keep a literal '$'")
                 : Warning(option, $"{message}, so the client gets the text as it is", Expected);
-        }
-
-        if (pod.Container.FieldItems("envFrom").Count() > 1 && PodVariables.ListNeededKeys(pod.Container).ToList() is [_, ..] keys)
-        {
-            yield return Warning(
-                "variablesFrom",
-                $"with several Secrets, 'up' does not check that one of them sets {string.Join(", ", keys)}",
-                "one Secret"
-            ) with
-            {
-                IsAdvice = true,
-            };
         }
     }
 

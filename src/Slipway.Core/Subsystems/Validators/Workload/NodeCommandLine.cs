@@ -17,14 +17,15 @@ internal sealed class NodeCommandLine
     public NodeCommandLine(ClusterSpec spec, ValidatorSpec validator, string node)
     {
         var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
-        var common = StartScript.Read(validator.Arguments.Source, own.Exports);
+        var ownExports = own.FillExports(validator.SpecVariables);
+        var common = StartScript.Read(validator.Arguments.Source, ownExports);
         foreach (var (name, value) in validator.SpecVariables)
         {
             _values[name] = value;
         }
 
         var environment = new Dictionary<string, string>();
-        foreach (var (name, value) in validator.Variables.Concat(common.Exports).Concat(own.Exports))
+        foreach (var (name, value) in validator.Variables.Concat(common.FillExports(validator.SpecVariables)).Concat(ownExports))
         {
             _values[name] = environment[name] = value;
         }

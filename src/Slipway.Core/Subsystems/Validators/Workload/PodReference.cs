@@ -26,12 +26,6 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
             }
         }
 
-        var client = PodJson.FindContainer(pod);
-        if (client.FieldItems("envFrom").ToList() is [var only] && only.Field("prefix") is null && only.Field("secretRef") is { } secret)
-        {
-            all.AddRange(PodVariables.ListNeededKeys(client).Select(key => new PodReference(Identify("Secret", ns, secret), key)));
-        }
-
         var paths = PodJson.ReadOptions(pod).SelectMany(option => option.Values).Append(FindIdentityPath(pod));
         all.AddRange(paths.Select(path => FindFile(pod, ns, path)).OfType<PodReference>());
         ManifestId[] named =
@@ -53,6 +47,22 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
             }
         }
     }
+
+    /// <summary>Lists the objects whose keys become the client's variables, each with the prefix that the keys get.</summary>
+    public static List<(ManifestId Id, string Prefix)> ListVariableSources(JsonNode? pod, string ns) =>
+        [
+            .. from source in PodJson.FindContainer(pod).FieldItems("envFrom")
+            let secret = source.Field("secretRef")
+            let named = secret ?? source.Field("configMapRef")
+            where named is not null
+            select (Identify(secret is null ? "ConfigMap" : "Secret", ns, named), source.FieldText("prefix")),
+        ];
+
+    /// <summary>Lists the variables that the client's arguments need from any of those objects, as keys of the first.</summary>
+    public static IEnumerable<PodReference> ListVariables(JsonNode? pod, string ns) =>
+        from source in ListVariableSources(pod, ns).Take(1)
+        from key in PodVariables.ListNeededKeys(PodJson.FindContainer(pod))
+        select new PodReference(source.Id, key);
 
     /// <summary>Finds the identity file that the pod starts with, or would start with as the holder.</summary>
     /// <returns>Null if no Secret provides the file.</returns>

@@ -6,6 +6,8 @@ namespace Slipway.Core.Validators;
 /// <summary>Compares a validator's pod templates in terms of the spec's keys: image, arguments, variables, memory and secret.</summary>
 internal static class ValidatorSettings
 {
+    public const string Document = "validator";
+
     public static IReadOnlyList<ConfigChange> Compare(JsonNode? live, JsonNode wanted)
     {
         var before = Read(live);
@@ -32,7 +34,7 @@ internal static class ValidatorSettings
                 before is null ? ChangeKind.Added
                 : after is null ? ChangeKind.Removed
                 : ChangeKind.Changed,
-            Document = "validator",
+            Document = Document,
             Path = Excerpt.Clean(path, 200),
             Before = before,
             After = after,

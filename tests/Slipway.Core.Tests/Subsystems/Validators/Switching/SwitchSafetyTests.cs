@@ -1,4 +1,5 @@
 using Slipway.Core.Operating;
+using Slipway.Core.Planning;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using Slipway.Testing.Simulation.Fakes;
@@ -386,11 +387,17 @@ public sealed class SwitchSafetyTests
         {
             "give" => identities.GiveAsync(PairBench.Validator, "w2", Cancel),
             "drain" => identities.MoveAwayAsync(PairBench.Validator, "w1", Cancel),
-            "settle" => identities.SettleAsync(PairBench.Validator, approved: null, Cancel),
+            "settle" => SettleAsync(),
             "revoke" => identities.RevokeAsync(PairBench.Validator, term: 5, Cancel),
             "retire" => identities.RetireAsync(PairBench.Validator, Cancel),
             "recover" => identities.NoteRecoveryAsync(PairBench.Validator, Cancel),
             _ => throw new ArgumentOutOfRangeException(nameof(operation)),
         };
+
+        async Task SettleAsync()
+        {
+            var pair = await PairAccess.For(bench.Context).ObserveAsync(PairBench.Validator, Cancel);
+            await identities.SettleAsync(PairBench.Validator, RecordRepair.Plan(pair)?.Intent ?? ActionIntent.Implied, Cancel);
+        }
     }
 }

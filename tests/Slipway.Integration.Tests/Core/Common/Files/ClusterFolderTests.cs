@@ -50,6 +50,22 @@ public sealed class ClusterFolderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("password", "")]
+    [InlineData("username", "variables.yaml\n")]
+    public async Task Up_keeps_a_file_of_variables_out_of_git_if_it_has_a_password(string field, string staged)
+    {
+        Write("cluster.yaml", $"{CommandFolder.Spec}\npatches: {{all: [a.yaml]}}\nvariableFiles: [variables.yaml]\n");
+        Write("a.yaml", "machine: {registries: {config: {r.example: {auth: {FIELD: '${word}'}}}}}".Replace("FIELD", field));
+        Write("variables.yaml", "word: made-up");
+        await GitAsync("init");
+
+        await _folder.Run("up", "--node", "nobody");
+        await GitAsync("add .");
+
+        Assert.Equal(staged, await GitAsync("ls-files variables.yaml"));
+    }
+
+    [Theory]
     [InlineData("controlPlane", "controlplane.yaml")]
     [InlineData("worker", "base/worker.yaml")]
     public async Task Up_keeps_the_keys_in_a_base_config_out_of_git(string role, string file)

@@ -3,6 +3,7 @@ using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Integration.Tests.Extension;
+using Slipway.MachineConfig;
 using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Integration.Tests.Core.Common.Files;
@@ -58,6 +59,33 @@ public sealed class GitIgnoreTests : IDisposable
         await GitAsync("rm", "--cached", file);
         Assert.Equal(ExitCodes.Ok, (await _folder.Run(command.Split(' '))).ExitCode);
         Assert.DoesNotContain(file, await GitAsync("status", "--porcelain"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_shared_directory_may_hold_keys_if_a_parent_ignores_it()
+    {
+        await GitAsync("init", "-q");
+        await File.WriteAllTextAsync(_folder.At(".gitignore"), "/shared/\n", TestContext.Current.CancellationToken);
+        Directory.CreateDirectory(_folder.At("shared")).UnixFileMode = (UnixFileMode)Convert.ToInt32("1777", 8);
+
+        var run = await _folder.Run("kubeconfig", "shared/admin.conf");
+
+        Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
+    }
+
+    [Fact]
+    public async Task No_writer_of_secrets_restores_a_deleted_file_that_git_tracks()
+    {
+        await GitAsync("init", "-q");
+        await File.WriteAllTextAsync(_folder.At("keys"), "masked", TestContext.Current.CancellationToken);
+        await GitAsync("add", "keys");
+        File.Delete(_folder.At("keys"));
+
+        Action<string, Sensitive>[] writers = [SecretFiles.Create, SecretFiles.Replace];
+
+        Assert.All(writers, write =>
+            Assert.Contains("Git tracks it", Assert.Throws<SlipwayException>(() => write(_folder.At("keys"), new("key"))).Message)
+        );
     }
 
     [Fact]

@@ -53,11 +53,7 @@ internal sealed class HolderRecordRepairer(Action<ValidatorNotification> notify)
             return;
         }
 
-        var repaired = await runner.RunUnattendedAsync(
-            run => IdentitySwitch.For(run).SettleAsync(validator, approved: null, cancellationToken),
-            cancellationToken
-        );
-        if (repaired is not null)
+        if (await TrySettleAsync(validator, runner, pair, cancellationToken) is { } repaired)
         {
             var action = repaired.Kind == RecordFaultKind.TwoHolders ? "ended the older holder" : "put back the term";
             notify(
@@ -67,6 +63,28 @@ internal sealed class HolderRecordRepairer(Action<ValidatorNotification> notify)
                     $"The daemon has {action} of {validator.Name}. It found that {repaired.Cause}."
                 )
             );
+        }
+    }
+
+    /// <returns>The repaired fault; null if the records have changed since they were judged.</returns>
+    private static async Task<RecordFault?> TrySettleAsync(
+        ValidatorSpec validator,
+        OperationRunner runner,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
+    {
+        var allowed = RecordRepair.Plan(pair)?.Intent ?? ActionIntent.Implied;
+        try
+        {
+            return await runner.RunUnattendedAsync(
+                run => IdentitySwitch.For(run).SettleAsync(validator, allowed, cancellationToken),
+                cancellationToken
+            );
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.NotApproved)
+        {
+            return null;
         }
     }
 

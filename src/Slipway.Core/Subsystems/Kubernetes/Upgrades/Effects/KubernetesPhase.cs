@@ -147,7 +147,7 @@ internal sealed class KubernetesPhase(
         }
 
         FormerFiles.KeepConfig(effects, desired, seen);
-        effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
+        effects.Keep($"configs/{node.Name}.kubernetes.yaml", desired.SecretPlaces.Redact(config));
         await effects.EffectAsync(action, async () =>
         {
             await sender.SendAsync(node, new Sensitive(config), seen.Mode, ApplyMode.NoReboot, cancellationToken);

@@ -259,7 +259,7 @@ internal sealed class NodeConfigurer(
     {
         if (config is not null)
         {
-            effects.Keep($"configs/{name}", ConfigRedactor.Redact(config.Reveal()));
+            effects.Keep($"configs/{name}", desired.SecretPlaces.Redact(config.Reveal()));
         }
     }
 

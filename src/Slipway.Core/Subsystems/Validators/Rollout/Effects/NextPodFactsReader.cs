@@ -97,6 +97,21 @@ internal sealed class NextPodFactsReader(ICluster kubernetes, PairAccess pairs)
             }
         }
 
+        return [.. missing, .. await FindMissingVariablesAsync(set, cancellationToken)];
+    }
+
+    /// <summary>The kubelet passes a reference without a value to the client as text.</summary>
+    private async Task<List<PodReference>> FindMissingVariablesAsync(StatefulSetView set, CancellationToken cancellationToken)
+    {
+        var missing = PodReference.ListVariables(set.Template.Spec, set.Id.Namespace).ToList();
+        foreach (var (id, prefix) in PodReference.ListVariableSources(set.Template.Spec, set.Id.Namespace))
+        {
+            if (missing.Count > 0 && await kubernetes.GetAsync(id, cancellationToken) is { } source)
+            {
+                missing.RemoveAll(variable => source.FieldKeys("data").Any(key => prefix + key == variable.Key));
+            }
+        }
+
         return missing;
     }
 

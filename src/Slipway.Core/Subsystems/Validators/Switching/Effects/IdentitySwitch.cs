@@ -102,10 +102,10 @@ internal sealed class IdentitySwitch(
         (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
 
     /// <summary>Repairs a <see cref="RecordFault"/>, and writes a record for a holder that 'validator manifest' created.</summary>
-    /// <param name="approved">The repair that an operator approved; null for the daemon, which may make any repair.</param>
+    /// <param name="approved">The repair that an operator approved, or that the spec allows the daemon to make.</param>
     /// <returns>The repaired fault, or null.</returns>
     /// <exception cref="SlipwayException">NotApproved: the records now need another repair.</exception>
-    public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, ActionIntent? approved, CancellationToken cancellationToken)
+    public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, ActionIntent approved, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
@@ -115,7 +115,7 @@ internal sealed class IdentitySwitch(
             return null;
         }
 
-        if (RecordRepair.Plan(pair) is { } repair && approved?.Covers(repair.Intent) == false)
+        if (RecordRepair.Plan(pair) is { } repair && !approved.Covers(repair.Intent))
         {
             throw EffectRecorder.NotApproved(repair);
         }

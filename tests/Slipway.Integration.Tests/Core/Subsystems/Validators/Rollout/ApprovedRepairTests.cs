@@ -1,7 +1,12 @@
 using Slipway.Core;
+using Slipway.Core.Failover;
+using Slipway.Core.Failover.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Timing;
+using Slipway.Core.Validators.Effects;
 using static Slipway.Integration.Tests.Core.Subsystems.Validators.Rollout.DeployedPair;
 
 namespace Slipway.Integration.Tests.Core.Subsystems.Validators.Rollout;
@@ -51,6 +56,23 @@ public sealed class ApprovedRepairTests
 
         Assert.Equal(FailureReason.NotApproved, error.Reason);
         Assert.Contains("record w1 as the holder", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_daemon_makes_only_the_repair_that_it_has_judged()
+    {
+        using var pair = new DeployedPair();
+        var validator = Validator with { Failover = FailoverMode.On };
+        Inflict(pair, s_faults[0]);
+        var access = PairAccess.For(await pair.ObserveAsync());
+        var (judged, asked) = await pair.World.Time.AskAsync(() => access.ObserveAsync(validator, Cancel));
+        List<ValidatorNotification> notifications = [];
+
+        Inflict(pair, s_faults[3]);
+        await new HolderRecordRepairer(notifications.Add).RepairAsync(validator, pair.World.Operations(), judged, asked, Cancel);
+
+        Assert.Empty(notifications);
+        Assert.Equal(s_faults[3].Term, (await access.ObserveAsync(validator, Cancel)).Term);
     }
 
     private static void Inflict(DeployedPair pair, (string W1, string W2, long Term, string Repair) fault)
