@@ -10,4 +10,13 @@ public sealed record ObservedState(IReadOnlyDictionary<string, NodeObservation> 
 {
     public static ObservedState Nothing { get; } =
         new(new Dictionary<string, NodeObservation>(), ClusterObservation.Nothing, new LocalObservation());
+
+    /// <summary>
+    /// True if a removal has wiped the node's machine and powered it off. The boot ID tells the machine apart from a later node of that
+    /// name.
+    /// </summary>
+    internal bool WasPoweredOff(string node) =>
+        Nodes.GetValueOrDefault(node) is { IsSilent: true }
+        && Local.PoweredOff.TryGetValue(node, out var boot)
+        && (Cluster.Nodes?.FirstOrDefault(registered => registered.Name == node)?.BootId ?? boot) == boot;
 }

@@ -182,7 +182,10 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     }
 
     /// <summary>Returns a step that asks the operator to power on the node's machine, with the given text.</summary>
-    public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
+    public NextStep PowerOn(string text) =>
+        Observed.WasPoweredOff(Node.Name)
+            ? new($"an interrupted removal has wiped {Node.Name} and powered it off; finish it with", AdvisedCommand.RemoveNode(Node.Name))
+            : NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
 
     /// <summary>Returns the edit that exchanges the addresses of two nodes, which keeps the spec valid.</summary>
     public NextStep SwapAddresses(NodeSpec other)

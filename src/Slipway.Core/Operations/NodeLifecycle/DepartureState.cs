@@ -28,14 +28,8 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     /// </summary>
     public bool HasRejoined => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
 
-    /// <summary>
-    /// True if this removal has wiped the machine and powered it off. The boot ID tells the machine apart from a later node of that name.
-    /// </summary>
-    public bool IsPoweredOff =>
-        Departure.IsRemoved
-        && Machine is { IsSilent: true }
-        && Observed.Local.PoweredOff.TryGetValue(Node.Name, out var boot)
-        && (Cluster.Nodes?.FirstOrDefault(registered => registered.Name == Node.Name)?.BootId ?? boot) == boot;
+    /// <summary>True if this removal has wiped the machine and powered it off.</summary>
+    public bool IsPoweredOff => Departure.IsRemoved && Observed.WasPoweredOff(Node.Name);
 
     /// <summary>True if there is a machine to drain and wipe. An unreachable machine counts, because it may still run.</summary>
     public bool NeedsWipe => !Departure.IsDead && !HasRejoined && !HasLostAddress && !IsBlank && !IsPoweredOff;

@@ -2,9 +2,11 @@ using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Testing.Simulation.Fakes;
@@ -41,6 +43,21 @@ public sealed class DepartureStepsTests : RunTestBase
         Assert.Contains(refusal, error.Message);
         Assert.Equal(phase == DeparturePlanner.EtcdId, Leaving.EtcdMember);
         Assert.Equal(0, Leaving.Resets);
+    }
+
+    [Fact]
+    public async Task The_advice_for_a_machine_that_a_removal_has_powered_off_is_to_finish_the_removal()
+    {
+        await UpAsync();
+        var run = Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
+        await Leaving.ResetAndPowerOffAsync(TestContext.Current.CancellationToken);
+        new ResetFile(Fake.Folder).NotePowerOff("cp3", boot: "");
+        LocalFacts.For(run).Observe();
+        await NodeFacts.For(run).ObserveAsync([Leaving.Spec], ObservationDepth.Full, TestContext.Current.CancellationToken);
+
+        var step = new NodeFixes(run.Desired.Spec, Leaving.Spec, run.Facts.Snapshot()).PowerOn("start the machine");
+
+        Assert.Equal(AdvisedCommand.RemoveNode("cp3"), Assert.Single(step.Options).Command);
     }
 
     [Fact]
