@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Completion;
-using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Files;

@@ -6,7 +6,6 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Ports;
-using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Testing.Simulation.Fakes;
