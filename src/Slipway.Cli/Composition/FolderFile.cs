@@ -44,7 +44,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// <summary>For a file of variables, the names that the spec and its patches use as keys, tokens or passwords.</summary>
     public IReadOnlySet<string> SecretNames { get; init; } = new HashSet<string>();
 
-    private string? SecretVariable => PlainSecrets.FindPlainVariable(Text, SecretNames);
+    private string? SecretVariable => Use == FileUse.Variables ? PlainSecrets.FindPlainVariable(Text, SecretNames) : null;
 
     private readonly bool _looksSecret =
         PlainSecrets.HasKey(Text)

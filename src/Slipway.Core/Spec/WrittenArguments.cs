@@ -56,6 +56,8 @@ internal sealed record ArgumentWord(IReadOnlyList<WordPart> Parts, (int Line, in
 
     /// <summary>The text split at whitespace, because one variable may contain many options.</summary>
     public IEnumerable<string> Pieces => Text.Split().Where(piece => piece.Length > 0);
+
+    public Diagnostic ToError(string file, string message) => Diagnostic.AtLine(file, Place.Line, Place.Column, message);
 }
 
 /// <summary>A part of a word: plain text, or a variable reference as it was written.</summary>

@@ -140,6 +140,7 @@ internal sealed class CiliumDiffCommand()
             _ => CiliumPlanner.FindChanges(session.Desired, live),
         };
         var changes = differences
+            .Select(session.Desired.SecretPlaces.Mask)
             .Select(change => change with { Note = change.Note ?? reasons.GetValueOrDefault(change.Path) })
             .Concat(CiliumPlanner.ListDeleted(drift))
             .ToList();

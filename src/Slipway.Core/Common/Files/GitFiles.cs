@@ -47,14 +47,14 @@ internal static class GitFiles
         return states;
     }
 
-    /// <summary>True if 'git add' would stage a file that is about to be written, or its draft.</summary>
-    public static bool WouldStage(string path)
+    /// <summary>True if a file or its draft is in a repository, and no ignore rule matches it. The file need not exist.</summary>
+    public static bool LacksIgnoreRule(string path)
     {
         var name = Path.GetFileName(path);
         string[] names = [$"./{name}", $"./{DraftFile.NameOf(name, "draft")}"];
 
-        // 'git check-ignore' prints the ignored files that are not tracked, and exits with 1 if there are none.
-        return Run(PrivateFiles.FolderOf(path), ["check-ignore", .. names]) is { ExitStatus.ExitCode: 0 or 1 } ignored
+        // 'git check-ignore' prints the files that match a rule, and exits with 1 if there are none.
+        return Run(PrivateFiles.FolderOf(path), ["check-ignore", "--no-index", .. names]) is { ExitStatus.ExitCode: 0 or 1 } ignored
             ? ignored.StandardOutput.Count('\n') < names.Length
             : GitIgnore.IsMissing(path);
     }

@@ -81,7 +81,11 @@ public static class GitIgnore
         });
 
     internal static bool IsInRepository(string? folder) =>
-        folder is not null && (Path.Exists(Path.Combine(folder, ".git")) || IsInRepository(Path.GetDirectoryName(folder)));
+        folder is not null
+        && (Path.Exists(Path.Combine(folder, ".git")) || IsInRepository(FindLinkTarget(folder) ?? Path.GetDirectoryName(folder)));
+
+    private static string? FindLinkTarget(string folder) =>
+        Directory.Exists(folder) ? Directory.ResolveLinkTarget(folder, returnFinalTarget: true)?.FullName : null;
 
     private static bool Try(Func<bool> change)
     {

@@ -104,12 +104,6 @@ public static class SecretFiles
     {
         var folder = PrivateFiles.FolderOf(path);
         PrivateFiles.EnsureFolder(folder);
-        GitIgnore.Add(path, isPrefix: false);
-        if (!GitFiles.WouldStage(path))
-        {
-            return;
-        }
-
         if (GitFiles.FindStates(path)[path] == GitState.Tracked)
         {
             var name = ShellText.Quote(Path.GetFileName(path));
@@ -119,12 +113,16 @@ public static class SecretFiles
             };
         }
 
-        throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Slipway cannot keep it out of Git")
+        GitIgnore.Add(path, isPrefix: false);
+        if (GitFiles.LacksIgnoreRule(path))
         {
-            Expected = "a .gitignore next to it that Slipway can add to",
-            Found = "a shared directory, or a .gitignore that is a link",
-            Hint = "choose a directory that only you can write to, and make its .gitignore a regular file",
-        };
+            throw new SlipwayException(FailureReason.LocalState, $"{path} would hold secrets, and Slipway cannot keep it out of Git")
+            {
+                Expected = "a .gitignore next to it that Slipway can add to",
+                Found = "a shared directory, or a .gitignore that is a link",
+                Hint = "choose a directory that only you can write to, and make its .gitignore a regular file",
+            };
+        }
     }
 
     /// <summary>

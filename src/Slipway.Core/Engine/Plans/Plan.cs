@@ -70,8 +70,8 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     private bool DoesSame(PlannedAction planned, PlannedAction action) =>
         planned.Kind == action.Kind
-        && planned.Intent.Verb == action.Intent.Verb
-        && (Installs(action.Node) || (planned.Intent.Covers(action.Intent) && !Settings(action).Except(Settings(planned)).Any()));
+        && planned.Intent.Covers(action.Intent)
+        && (Installs(action.Node) || !Settings(action).Except(Settings(planned)).Any());
 
     /// <summary>
     /// True if the plan installs the node. The settings that later actions change are then not known during planning.

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Slipway.Core.Secrets;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Planning;
 
@@ -24,7 +26,8 @@ internal sealed partial class SecretPlaces(IReadOnlyList<SecretPlace> places)
 {
     public static SecretPlaces None { get; } = new([]);
 
-    public PlannedAction Mask(PlannedAction action) => places.Count == 0 ? action : action with { Changes = Mask(action.Changes) };
+    public PlannedAction Mask(PlannedAction action) =>
+        places.Count == 0 ? action : action with { Changes = [.. action.Changes.Select(Mask)] };
 
     /// <summary>True if the path of a place ends with this key, such as the name of a label or a sysctl.</summary>
     public bool HasKey(string key) => places.Any(place => place.Path.EndsWith($".{key}", StringComparison.Ordinal));
@@ -42,27 +45,41 @@ internal sealed partial class SecretPlaces(IReadOnlyList<SecretPlace> places)
         }
 
         var documents = MachineConfigText.ParseOrThrow("config", redacted);
-        var secrets =
-            from document in documents
-            from value in PlainSecrets.ListValues(document.Root)
-            where Includes(document.Label, value.Path)
-            select value.Node;
-        foreach (var secret in secrets.ToList())
+        foreach (var document in documents)
         {
-            secret.Value = Sensitive.Mask;
-            secret.Style = ScalarStyle.DoubleQuoted;
+            Mask(document.Label, document.Root);
         }
 
         return MachineConfigText.Write(documents);
     }
 
-    private List<ConfigChange> Mask(IReadOnlyList<ConfigChange> changes) => [.. changes.Select(Mask)];
+    /// <summary>Like <see cref="Redact(string)"/>, for other YAML, such as Helm values.</summary>
+    public string Redact(string document, string yaml)
+    {
+        var redacted = ConfigRedactor.RedactOther(yaml);
+        if (places.Count == 0 || SopsFile.ReadDocuments(redacted).FirstOrDefault() is not YamlMappingNode root)
+        {
+            return redacted;
+        }
 
-    private ConfigChange Mask(ConfigChange change)
+        Mask(document, root);
+        return ConfigWriter.Write(root);
+    }
+
+    private void Mask(string document, YamlNode root)
+    {
+        foreach (var (_, secret) in PlainSecrets.ListValues(root).Where(value => Includes(document, value.Path)).ToList())
+        {
+            secret.Value = Sensitive.Mask;
+            secret.Style = ScalarStyle.DoubleQuoted;
+        }
+    }
+
+    public ConfigChange Mask(ConfigChange change)
     {
         if (change.Unmoved is { } unmoved)
         {
-            change = change with { Unmoved = Mask(unmoved) };
+            change = change with { Unmoved = [.. unmoved.Select(Mask)] };
         }
 
         if (!Includes(change.Document, ListElement().Replace(change.Path, "")))

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Preparing;
 
-/// <summary>Finds the settings that an encrypted patch or an encrypted variable sets. It reads them before variables are filled in.</summary>
+/// <summary>Finds the settings that an encrypted patch or variable sets, before the variables are filled in.</summary>
 /// <param name="encrypted">The names of the variables from encrypted files.</param>
 internal sealed class SecretPlaceFinder(IReadOnlySet<string> encrypted)
 {
@@ -68,7 +68,7 @@ internal sealed class SecretPlaceFinder(IReadOnlySet<string> encrypted)
     private IEnumerable<string> ListPaths(string? yaml) =>
         yaml is not null && UsesSecret(yaml) ? SopsFile.ReadDocuments(yaml).SelectMany(root => ListPaths(root, isDecrypted: false)) : [];
 
-    /// <summary>Lists the paths of the secret values. A path ends before a key with a variable, because that key is not known yet.</summary>
+    /// <summary>Lists the paths of the secret values. A path ends before a key with a variable, which is not known yet.</summary>
     private IEnumerable<string> ListPaths(YamlNode root, bool isDecrypted) =>
         from value in PlainSecrets.ListValues(root)
         where isDecrypted || UsesSecret(value.Node.Value!)

@@ -59,6 +59,10 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
     {
         var used = validator.UsedVariables.ToHashSet();
         var scope = FaultScope.Validator(validator.Name);
+        foreach (var finding in FindQuotedReferences(validator).Distinct())
+        {
+            findings.Add(finding with { Stops = scope });
+        }
         return validator with
         {
             Variables = validator.Variables.ToDictionary(
@@ -69,6 +73,17 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
             Patch = validator.Patch is { } patch ? Fill(patch, scope) : null,
         };
     }
+
+    /// <summary>Finds the spec's variables in a script's single quotes. The client would get the reference instead of the value.</summary>
+    private IEnumerable<Diagnostic> FindQuotedReferences(ValidatorSpec validator) =>
+        from word in validator.AllArguments.SelectMany(arguments => arguments.Words.Concat(arguments.ExportedWords.Values))
+        from part in word.Parts.Where(part => part.Variable is null)
+        from reference in VariableReference.List(part.Text)
+        where variables.Shared.ContainsKey(reference.Name)
+        select word.ToError(file, $"{reference} is in single quotes, so it does not get the variable's value") with
+        {
+            Hint = $"use double quotes. For the literal text, write \"\\{reference}\"",
+        };
 
     private PatchRef Fill(PatchRef patch, string scope)
     {

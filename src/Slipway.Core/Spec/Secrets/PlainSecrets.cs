@@ -39,11 +39,13 @@ internal static partial class PlainSecrets
             || (!IsSecretText(line) && IsSecretText(VariableReference.Fill(line, name => name == reference.Name ? "value" : null)))
         select reference.Name;
 
-    /// <summary>Returns the first of the names that a file of variables defines in plain text; null if there is none.</summary>
+    /// <summary>Returns the first credential that a file of variables defines in plain text; null if there is none.</summary>
+    /// <param name="names">The variables that are used as credentials.</param>
     public static string? FindPlainVariable(string text, IReadOnlySet<string> names) =>
-        names.Count == 0
-            ? null
-            : ListValues(text).FirstOrDefault(value => names.Contains(value.Path) && !SopsFile.IsCiphertext(value.Node)).Path;
+        ListValues(text)
+            .Where(value => !SopsFile.IsCiphertext(value.Node) && value.Path.Split('.')[0] != "sops")
+            .FirstOrDefault(value => names.Contains(value.Path) || SpecCredentials.IsSecretSetting(value.Node.Value!))
+            .Path;
 
     private static List<string> FindSecretPaths(IEnumerable<(string Path, YamlScalarNode Node)> values) =>
         [.. values.Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];

@@ -52,7 +52,7 @@ internal static partial class SpecCredentials
             select new SpecCredential($"an argument of the validator {validator.Name}", new(word.Text));
         var environment =
             from variable in ListEnvironment(validator)
-            where PlainSecrets.IsSecretText($"{variable.Key}={variable.Value}")
+            where IsSecretSetting($"{variable.Key}={variable.Value}")
             select new SpecCredential($"the variable {variable.Key} of the validator {validator.Name}", new(variable.Value));
         return [.. words, .. environment, .. FindInYaml(validator.Patch?.Inline, prefix: $"the validator {validator.Name}'s patch.")];
     }
@@ -100,7 +100,18 @@ internal static partial class SpecCredentials
     private static IEnumerable<KeyValuePair<string, string>> ListEnvironment(ValidatorSpec validator) =>
         validator.Variables.Concat(validator.AllArguments.SelectMany(arguments => arguments.Exports));
 
-    private static bool IsSecretSetting(string text) => PlainSecrets.IsSecretText(text) || Keypair().IsMatch(text);
+    /// <summary>True if an argument or a variable has a password, a keypair, a bearer token or a URL with an API key.</summary>
+    public static bool IsSecretSetting(string text) =>
+        PlainSecrets.IsSecretText(text)
+        || Keypair().IsMatch(text)
+        || BearerToken().IsMatch(text)
+        || Url().Matches(text).Any(url => HasApiKey(url.Value));
+
+    [GeneratedRegex(@"\bBearer [\w.-]{8}", RegexOptions.CultureInvariant)]
+    private static partial Regex BearerToken();
+
+    [GeneratedRegex(@"\b(https?|wss?)://[^\s,$]+", RegexOptions.CultureInvariant)]
+    private static partial Regex Url();
 
     /// <summary>Matches a Solana keypair in base58, as wallets export it.</summary>
     [GeneratedRegex(@"(^|=)[1-9A-HJ-NP-Za-km-z]{86,88}$", RegexOptions.CultureInvariant)]

@@ -23,6 +23,15 @@ public sealed class SecretPlacesTests
 
     private const string Link = "{apiVersion: v1alpha1, kind: LinkConfig, name: eth0, addresses: [{address: '${secret}'}]}";
 
+    [Fact]
+    public void A_number_in_helm_values_is_masked_by_its_origin()
+    {
+        var shown = FindPlaces("").Redact("values", "cluster: {id: 47}\nMTU: 9000");
+
+        Assert.DoesNotContain("47", shown, StringComparison.Ordinal);
+        Assert.Contains("9000", shown, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("machine: {nodeLabels: {a: 'x${secret}'}}", "v1alpha1", "machine.nodeLabels.a", true)]
     [InlineData("machine: {nodeLabels: {a: 'x${secret}'}}", "v1alpha1", "machine.nodeLabels", true)]
@@ -40,10 +49,6 @@ public sealed class SecretPlacesTests
     [InlineData("", "validator", "arguments.--limit-ledger-size", false)]
     public void Both_values_of_a_change_are_masked_by_their_origin(string patch, string document, string path, bool isMasked)
     {
-        var places = new SecretPlaceFinder(new HashSet<string> { "secret" }).Find(
-            SpecReader.Read("cluster.yaml", Spec).Spec!,
-            [new PatchSource("patch.yaml", patch)]
-        );
         var change = new ConfigChange
         {
             Kind = ChangeKind.Changed,
@@ -53,8 +58,14 @@ public sealed class SecretPlacesTests
             After = "2",
         };
 
-        var shown = places.Mask(PlannedAction.Update("w1", "change") with { Changes = [change] }).Changes[0];
+        var shown = FindPlaces(patch).Mask(PlannedAction.Update("w1", "change") with { Changes = [change] }).Changes[0];
 
         Assert.Equal(isMasked ? ("***", "*** (changed)") : ("1", "2"), (shown.Before, shown.After));
     }
+
+    private static SecretPlaces FindPlaces(string patch) =>
+        new SecretPlaceFinder(new HashSet<string> { "secret" }).Find(
+            SpecReader.Read("cluster.yaml", Spec).Spec!,
+            [new PatchSource("patch.yaml", patch)]
+        );
 }

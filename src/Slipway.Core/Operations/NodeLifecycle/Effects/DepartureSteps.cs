@@ -230,6 +230,11 @@ internal sealed class DepartureSteps(
     /// </summary>
     private async Task AwaitTalosApiAsync(CancellationToken cancellationToken)
     {
+        if (departure.PowersOff && State.Machine is { IsSilent: true })
+        {
+            log.Notice($"{_node.Name} does not respond; if an interrupted removal has powered it off, press Ctrl-C and add --dead");
+        }
+
         var isLate = false;
         try
         {

@@ -62,8 +62,8 @@ internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names
         var remainingNode = validator.Nodes.Except(leaving.Select(node => node.Name)).FirstOrDefault();
         var hint = remainingNode is null
             ? $"remove {validator.Name} from the spec, and run 'slipway validator remove {validator.Name}', which ends its votes"
-            : $"remove the node from that validator's nodes; if it is the holder, first run 'slipway validator switch {validator.Name} --to "
-                + $"{remainingNode}'";
+            : "remove the node from that validator's nodes; if it is the holder, first run "
+                + $"'slipway validator switch {validator.Name} --to {remainingNode}'";
         throw OperationInput.Invalid(
             "NAME",
             $"the spec runs the validator {validator.Name} on {string.Join(" and ", validator.Nodes)}",

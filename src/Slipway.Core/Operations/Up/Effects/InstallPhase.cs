@@ -109,7 +109,7 @@ internal sealed class InstallPhase(
         var pending = ConfigPlanner.Workers(desired, latest.Snapshot());
         foreach (var action in pending.IntersectBy(workers.Select(node => node.Name), action => action.Target))
         {
-            effects.ThrowIfUncovered(action with { Phase = PhaseIds.Workers });
+            effects.ThrowIfUncovered(desired.SecretPlaces.Mask(action with { Phase = PhaseIds.Workers }));
         }
     }
 

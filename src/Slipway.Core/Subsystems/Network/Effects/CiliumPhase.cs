@@ -76,6 +76,6 @@ internal sealed class CiliumPhase(
     {
         FormerFiles.KeepRelease(effects, desired, cluster.Release);
         var values = CiliumPlanner.GetHelmValues(desired, cluster);
-        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));
+        effects.Keep("configs/cilium-values.yaml", desired.SecretPlaces.Redact(ValueDiff.Document, CiliumValues.ToYaml(values)));
     }
 }

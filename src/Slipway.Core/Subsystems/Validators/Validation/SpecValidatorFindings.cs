@@ -40,10 +40,8 @@ internal static class SpecValidatorFindings
         from export in validator.AllArguments.SelectMany(arguments => arguments.ExportedWords)
         from part in export.Value.Parts
         where part.Variable is { } name && VariableReference.MayBeIn(part.Text) && !validator.SpecVariables.ContainsKey(name)
-        select Diagnostic.ForFile(file, $"{export.Key} uses {part.Text}, which is not a variable of the spec") with
+        select export.Value.ToError(file, $"{export.Key} uses {part.Text}, which is not a variable of the spec") with
         {
-            Line = export.Value.Place.Line,
-            Column = export.Value.Place.Column,
             Hint = "define it under the spec's own 'variables' or 'variableFiles'; single quotes keep a literal '$'",
             Stops = FaultScope.Validator(validator.Name),
         };

@@ -73,18 +73,23 @@ public sealed class GitIgnoreTests : IDisposable
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
     }
 
-    [Fact]
-    public async Task No_writer_of_secrets_restores_a_deleted_file_that_git_tracks()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task No_writer_of_secrets_restores_a_deleted_file_that_git_tracks(bool isThroughLink)
     {
         await GitAsync("init", "-q");
-        await File.WriteAllTextAsync(_folder.At("keys"), "masked", TestContext.Current.CancellationToken);
-        await GitAsync("add", "keys");
-        File.Delete(_folder.At("keys"));
+        var folder = Directory.CreateDirectory(_folder.At("below")).FullName;
+        await File.WriteAllTextAsync(_folder.At("below/keys"), "masked", TestContext.Current.CancellationToken);
+        await GitAsync("add", "below/keys");
+        File.Delete(_folder.At("below/keys"));
+        using var outside = new TemporaryFolder();
+        var path = Path.Combine(isThroughLink ? Directory.CreateSymbolicLink(outside.At("link"), folder).FullName : folder, "keys");
 
         Action<string, Sensitive>[] writers = [SecretFiles.Create, SecretFiles.Replace];
 
         Assert.All(writers, write =>
-            Assert.Contains("Git tracks it", Assert.Throws<SlipwayException>(() => write(_folder.At("keys"), new("key"))).Message)
+            Assert.Contains("Git tracks it", Assert.Throws<SlipwayException>(() => write(path, new("key"))).Message)
         );
     }
 
