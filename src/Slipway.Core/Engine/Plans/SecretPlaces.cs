@@ -57,7 +57,7 @@ internal sealed partial class SecretPlaces(IReadOnlyList<SecretPlace> places)
     public string Redact(string document, string yaml)
     {
         var redacted = ConfigRedactor.RedactOther(yaml);
-        if (places.Count == 0 || SopsFile.ReadDocuments(redacted).FirstOrDefault() is not YamlMappingNode root)
+        if (places.Count == 0 || SopsFile.ReadDocuments(redacted) is not [YamlMappingNode root])
         {
             return redacted;
         }
