@@ -134,10 +134,10 @@ public sealed class EncryptedVariablesTests : IAsyncLifetime
         Assert.Contains("${registry} is not a variable", await RunAsync("up --yes", ExitCodes.BadInput));
         await RunAsync("validator logs main", ExitCodes.Ok);
 
-        await WriteVariablesAsync(_values.Where(one => one.Key is not ("exported" or "pod")));
-        var errors = await RunAsync("up --yes", ExitCodes.BadInput);
-        Assert.Contains("API_TOKEN uses ${exported}, which is not a variable", errors);
-        Assert.Contains("${pod} is not a variable", errors);
+        await WriteVariablesAsync(_values.Where(one => one.Key != "exported"));
+        Assert.Contains("API_TOKEN uses ${exported}, which is not a variable", await RunAsync("up --yes", ExitCodes.BadInput));
+        await WriteVariablesAsync(_values.Where(one => one.Key != "pod"));
+        Assert.Contains("${pod} is not a variable", await RunAsync("up --yes", ExitCodes.BadInput));
 
         await WriteVariablesAsync(_values);
         await _lab.ChangeSpecAsync(spec => spec.Replace("\"${exported}\"", "''${exported}''"), Cancel);

@@ -94,11 +94,9 @@ public sealed class UpCommand : SlipwayCommand
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.Read(input.File, input.Text);
         var folder = isDryRun ? null : ClusterFolder.Read(input.FullPath, read.Spec, _identity.ListPaths(context));
-        if (folder is not null)
-        {
-            // Update .gitignore before validating the spec, because users also commit specs that have errors.
-            folder.MakeSafeToCommit(context);
-        }
+
+        // Update .gitignore before validating the spec, because users also commit specs that have errors.
+        folder?.MakeSafeToCommit(context);
 
         var trusted = input with { Read = read, Place = spec => _trusted.Into(spec, context) };
         await using var whole = ClusterSession.Open(context, _rebootMode.Into(trusted, context));

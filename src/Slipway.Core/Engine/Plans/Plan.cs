@@ -73,9 +73,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
         && planned.Intent.Covers(action.Intent)
         && (Installs(action.Node) || !Settings(action).Except(Settings(planned)).Any());
 
-    /// <summary>
-    /// True if the plan installs the node. The settings that later actions change are then not known during planning.
-    /// </summary>
+    /// <summary>True if the plan installs the node. The settings that later actions change are then not known during planning.</summary>
     private bool Installs(string? node) =>
         node is not null && Actions.Any(planned => planned.Node == node && planned.Cost == ActionCost.Install);
 

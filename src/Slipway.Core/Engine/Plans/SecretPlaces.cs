@@ -29,6 +29,22 @@ internal sealed partial class SecretPlaces(IReadOnlyList<SecretPlace> places)
     public PlannedAction Mask(PlannedAction action) =>
         places.Count == 0 ? action : action with { Changes = [.. action.Changes.Select(Mask)] };
 
+    public ConfigChange Mask(ConfigChange change)
+    {
+        if (change.Unmoved is { } unmoved)
+        {
+            change = change with { Unmoved = [.. unmoved.Select(Mask)] };
+        }
+
+        if (!Includes(change.Document, ListElement().Replace(change.Path, "")))
+        {
+            return change;
+        }
+
+        var after = change.Before is null ? Sensitive.Mask : $"{Sensitive.Mask} (changed)";
+        return change with { Before = change.Before is null ? null : Sensitive.Mask, After = change.After is null ? null : after };
+    }
+
     /// <summary>True if the path of a place ends with this key, such as the name of a label or a sysctl.</summary>
     public bool HasKey(string key) => places.Any(place => place.Path.EndsWith($".{key}", StringComparison.Ordinal));
 
@@ -73,22 +89,6 @@ internal sealed partial class SecretPlaces(IReadOnlyList<SecretPlace> places)
             secret.Value = Sensitive.Mask;
             secret.Style = ScalarStyle.DoubleQuoted;
         }
-    }
-
-    public ConfigChange Mask(ConfigChange change)
-    {
-        if (change.Unmoved is { } unmoved)
-        {
-            change = change with { Unmoved = [.. unmoved.Select(Mask)] };
-        }
-
-        if (!Includes(change.Document, ListElement().Replace(change.Path, "")))
-        {
-            return change;
-        }
-
-        var after = change.Before is null ? Sensitive.Mask : $"{Sensitive.Mask} (changed)";
-        return change with { Before = change.Before is null ? null : Sensitive.Mask, After = change.After is null ? null : after };
     }
 
     private bool Includes(string document, string path) => places.Any(place => place.Overlaps(document, path));

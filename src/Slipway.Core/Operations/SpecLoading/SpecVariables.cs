@@ -1,5 +1,6 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Spec.Formats;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Preparing;
 
@@ -63,6 +64,7 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
         {
             findings.Add(finding with { Stops = scope });
         }
+
         return validator with
         {
             Variables = validator.Variables.ToDictionary(
@@ -89,7 +91,15 @@ internal sealed class SpecVariables(UserVariables variables, string file, IColle
     {
         var written = new PatchSource(file, patch.Placed ?? patch.Inline ?? "");
         var filled = variables.FillShared(written, scope, findings);
-        return filled == written ? patch : patch with { Inline = filled.Text, Placed = filled.Text };
+
+        // Write the YAML again, because a checksum of the spec must not depend on the patch's position in the file.
+        return filled != written && MachineConfigText.Roots(file, filled.Text, findings) is [var root]
+            ? patch with
+            {
+                Inline = YamlOutput.Write(root),
+                Placed = filled.Text,
+            }
+            : patch;
     }
 
     private string FillText(string text, string key, string scope) =>

@@ -211,7 +211,7 @@ public sealed class FinalPodTests
         var pod = Build(Agave + "variablesFrom: [feed]\narguments: ['--a=${TOKEN}/pa$word']");
 
         Assert.Contains("--a=$(TOKEN)/pa$$word", pod.Container.FieldItems("args").Select(argument => $"{argument}"));
-        Assert.Contains(PodReference.List(pod.Content, "validators"), needed => needed is { Id.Name: "feed", Key: "TOKEN" });
+        Assert.Contains(PodReference.ListVariables(pod.Content, "validators"), needed => needed is { Id.Name: "feed", Key: "TOKEN" });
     }
 
     [Fact]
