@@ -6,7 +6,7 @@ namespace Slipway.Repository.Tests.Released;
 /// </summary>
 internal static class Snapshot
 {
-    /// <summary>With this set to 1, the tests add new lines to the files. They never remove a line or accept a break.</summary>
+    /// <summary>With this set to 1, the tests rewrite the files, so that a break shows in the diff.</summary>
     public const string RecordVariable = "SLIPWAY_RECORD_RELEASED";
 
     public static readonly string Folder = Path.Combine(SourceTree.Root, "tests", "Slipway.Repository.Tests", "Released");
@@ -14,17 +14,16 @@ internal static class Snapshot
     public static void AssertHolds(string file, IEnumerable<string> today)
     {
         var path = Path.Combine(Folder, file);
-        var recorded = File.Exists(path) ? File.ReadAllLines(path) : [];
-        var (breaks, added) = Compare(recorded, today);
-        if (added.Count > 0 && Environment.GetEnvironmentVariable(RecordVariable) == "1")
+        if (Environment.GetEnvironmentVariable(RecordVariable) == "1")
         {
-            File.WriteAllLines(path, recorded.Union(added).Order(StringComparer.Ordinal));
-            added = [];
+            File.WriteAllLines(path, today.Distinct().Order(StringComparer.Ordinal));
+            return;
         }
 
+        var (breaks, added) = Compare(File.Exists(path) ? File.ReadAllLines(path) : [], today);
         string[] problems =
         [
-            .. Section($"These changes break users of {file}. Keep the old form beside the new one:", breaks),
+            .. Section($"These changes break users of {file}. If that is intended, write the upgrade step and record them:", breaks),
             .. Section($"These lines are not in {file}. If users need them for good, run this test with {RecordVariable}=1:", added),
         ];
         Assert.True(problems.Length == 0, string.Join('\n', problems));

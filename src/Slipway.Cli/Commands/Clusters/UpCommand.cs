@@ -5,8 +5,6 @@ using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -144,40 +142,5 @@ public sealed class UpCommand : SlipwayCommand
                 Sops.WarnIfNamedEncrypted(context.Output, secrets);
             }
         }
-    }
-
-    /// <summary>Shows the plan of 'up', asks for approval and applies it. The caller holds the lock of the state folder.</summary>
-    [Obsolete("Use ClusterSession.Operations.")]
-    public static Task<RunReport> ApproveAndRunAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken) =>
-        (session.Operations(context) with { HoldsLock = true }).RunAsync(UpOperation.Create(), cancellationToken);
-
-    /// <summary>Runs a plan that is approved already. The caller holds the lock of the state folder.</summary>
-    /// <param name="plan">Saved next to the journal if <paramref name="approved"/> is null.</param>
-    /// <param name="approved">
-    /// The run makes only the changes in this plan. Null removes that restriction, and is meant only for simulated machines.
-    /// </param>
-    /// <param name="observer">Second reporter that gets the same events.</param>
-    /// <param name="phases">The phases to run; null for the phases of 'up'.</param>
-    [Obsolete("Use ClusterSession.Operations.")]
-    public static Task<RunReport> RunAsync(
-        CommandContext context,
-        ClusterSession session,
-        Plan plan,
-        Plan? approved,
-        IReporter observer,
-        CancellationToken cancellationToken,
-        RunPhases? phases = null
-    )
-    {
-        var operations = session.Operations(context, observer) with
-        {
-            HoldsLock = true,
-            MaxPlans = 1,
-            Approver = new YesApprover { ApprovesUnplanned = approved is null },
-        };
-        return operations.RunAsync(
-            (_, _) => Task.FromResult(new Proposal(approved ?? plan, phases ?? UpOperation.Phases)),
-            cancellationToken
-        );
     }
 }

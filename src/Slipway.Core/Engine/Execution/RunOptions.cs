@@ -95,7 +95,4 @@ public sealed record RunOptions
     /// How long a node's boot stage is watched before the node is fully observed again, because not every failure changes the stage.
     /// </summary>
     public TimeSpan FollowAtMost { get; init; } = TimeSpan.FromMinutes(1);
-
-    /// <summary>Has no effect, because Talos' boot does not wait for a CNI. Kept for compatibility with programs that set it.</summary>
-    public TimeSpan BootLimit { get; init; } = TimeSpan.FromMinutes(70);
 }

@@ -23,9 +23,6 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// </summary>
     public int MaxPlans { get; init; } = 5;
 
-    /// <summary>True when the caller holds the folder's <see cref="RunLock"/>.</summary>
-    public bool HoldsLock { get; init; }
-
     /// <summary>
     /// True for a validator identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> keeps two switches
     /// from running at once.
@@ -87,8 +84,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// </exception>
     public async Task<RunReport> RunAsync(Operation operation, CancellationToken cancellationToken)
     {
-        using var folderLock = HoldsLock ? null : LockFolder();
-        var isLocked = HoldsLock || folderLock is not null;
+        using var folderLock = LockFolder();
         for (var plans = 1; ; plans++)
         {
             Proposal? approved = null;
@@ -96,7 +92,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             {
                 var proposal = await ProposeAsync(operation, isDryRun: false, cancellationToken);
                 approved = await ApproveAsync(proposal, cancellationToken);
-                return await ExecuteAsync(approved, isLocked, cancellationToken);
+                return await ExecuteAsync(approved, isLocked: folderLock is not null, cancellationToken);
             }
             catch (SlipwayException error) when (approved is not null && IsStopForNewPlan(error) && plans < MaxPlans)
             {

@@ -40,14 +40,6 @@ public static class ApplyCost
             "machine.features.nodeAddressSortAlgorithm",
         };
 
-    /// <summary>Parts of the v1alpha1 document that Talos accepts at any time but reads only at boot.</summary>
-    public static IReadOnlyCollection<string> BootPaths { get; } =
-    [
-        .. from setting in SettingEffects.All
-        where setting.Effect == TakesEffect.AfterReboot && char.IsLower(setting.Path[0])
-        select setting.Path,
-    ];
-
     public static ActionCost Estimate(IEnumerable<ConfigChange> changes, ReleaseVersion? talos) =>
         changes.Any(change => NeedsReboot(change, talos)) ? ActionCost.Reboot : ActionCost.Live;
 
