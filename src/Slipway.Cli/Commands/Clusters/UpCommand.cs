@@ -5,7 +5,6 @@ using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Clusters;
