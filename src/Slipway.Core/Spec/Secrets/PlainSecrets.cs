@@ -27,7 +27,7 @@ internal static partial class PlainSecrets
 
     /// <summary>Lists the keys, tokens and passwords in a YAML node, each with its path.</summary>
     public static IEnumerable<(string Path, YamlScalarNode Node)> Find(YamlNode root) =>
-        ListValues(root, "").Where(value => IsSecret(value.Path, value.Node));
+        ListValues(root).Where(value => IsSecret(value.Path, value.Node));
 
     /// <summary>Lists the variables that a patch or a spec uses as keys, tokens or passwords.</summary>
     public static IEnumerable<string> ListSecretVariables(string text) =>
@@ -139,7 +139,7 @@ internal static partial class PlainSecrets
     /// reference a Secret.
     /// </summary>
     private static bool HasSecretData(YamlNode manifest) =>
-        ListValues(manifest, "")
+        ListValues(manifest)
             .Any(value =>
                 !SopsFile.IsCiphertext(value.Node)
                 && value.Path.Split('.')[0] is "data" or "stringData"
@@ -147,7 +147,7 @@ internal static partial class PlainSecrets
             );
 
     private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(string text) =>
-        SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root, ""));
+        SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root));
 
     /// <summary>Lists the values below a node, each with its dotted path. The elements of a list have the list's path.</summary>
     public static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(YamlNode node, string path = "") =>

@@ -174,7 +174,7 @@ internal static class OwnerRules
             select new ConfigChange
             {
                 Kind = ChangeKind.Changed,
-                Document = "values",
+                Document = ValueDiff.Document,
                 Path = path.Replace('/', '.'),
                 Before = Excerpt.Clean(before, 40),
                 After = after,
