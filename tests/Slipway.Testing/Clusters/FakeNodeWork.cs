@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Slipway.Core.Draining;
 using Slipway.Core.Ports;
 
@@ -6,7 +7,8 @@ namespace Slipway.Testing.Clusters;
 /// <summary>Pods on nodes, and who cordoned which node.</summary>
 internal sealed class FakeNodeWork
 {
-    public Dictionary<string, CordonOutcome> Cordons { get; } = [];
+    /// <summary>A rollout cordons several nodes at once.</summary>
+    public ConcurrentDictionary<string, CordonOutcome> Cordons { get; } = [];
 
     public Dictionary<string, List<NodePod>> Pods { get; } = [];
 
@@ -40,7 +42,7 @@ internal sealed class FakeNodeWork
     {
         if (Cordons.TryAdd(node, CordonOutcome.Ours))
         {
-            Log.Add($"{node} cordoned");
+            Record($"{node} cordoned");
         }
 
         return Cordons[node];
@@ -48,9 +50,9 @@ internal sealed class FakeNodeWork
 
     public void Uncordon(string node)
     {
-        if (IsOurs(node) && Cordons.Remove(node))
+        if (IsOurs(node) && Cordons.TryRemove(node, out _))
         {
-            Log.Add($"{node} uncordoned");
+            Record($"{node} uncordoned");
         }
     }
 
@@ -66,7 +68,7 @@ internal sealed class FakeNodeWork
 
         foreach (var pods in Pods.Values.Where(pods => pods.RemoveAll(other => other.Uid == pod.Uid) > 0))
         {
-            Log.Add($"{pod.Name} evicted");
+            Record($"{pod.Name} evicted");
             if (Ended.ContainsKey(pod.Name))
             {
                 pods.Add(pod with { IsTerminating = true });
@@ -74,5 +76,13 @@ internal sealed class FakeNodeWork
         }
 
         return null;
+    }
+
+    private void Record(string line)
+    {
+        lock (Log)
+        {
+            Log.Add(line);
+        }
     }
 }

@@ -92,7 +92,7 @@ public sealed class RolloutTests : FourWorkers
         Assert.Equal((FailureReason.Unsafe, "w1"), (second.Reason, second.Node));
         Assert.Equal(["w1"], Upgraded);
 
-        Work.Cordons.Remove("w1");
+        Work.Cordons.TryRemove("w1", out _);
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         Assert.Equal(["w1", "w2"], Upgraded);
     }
